@@ -10,7 +10,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryDirectory } from '../src/real/data-directory.ts'
-import { median, type Figures } from './support/figures.ts'
+import { median, type NamedFigures } from './support/figures.ts'
 import { countOption, parseMeasurements } from './support/options.ts'
 
 const ROOT = join(import.meta.dirname, '..')
@@ -75,7 +75,7 @@ for (const [name, command] of commands) {
   }
   const afterInstall = Math.round(starts(3, false, 1)[0]!)
   console.log(`${name}: the first test after installation, 3 brokers: ${afterInstall} ms`)
-  const rows: Record<string, Figures> = {}
+  const rows: Record<string, NamedFigures> = {}
   for (const brokers of [1, 3]) {
     for (const kill of [false, true]) {
       const runs = Array.from({ length: options.runs }, () =>
@@ -87,7 +87,7 @@ for (const [name, command] of commands) {
   console.table(rows)
 }
 
-function summarize(runs: readonly (readonly number[])[]): Figures {
+function summarize(runs: readonly (readonly number[])[]): NamedFigures {
   const later = runs.flatMap((starts) => starts.slice(1))
   return {
     'first test, median ms': Math.round(median(runs.map(([first]) => first!))),

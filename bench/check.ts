@@ -13,7 +13,7 @@ import { assert } from '../src/base/assert.ts'
 import { WRITTEN_CACHES } from '../src/real/code-cache.ts'
 import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
-import { median, rounded, type Figures } from './support/figures.ts'
+import { median, rounded, type NamedFigures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
 import { removeTree } from '../src/real/remove-files.ts'
 
@@ -42,7 +42,7 @@ console.table({
   'Avro pipelines': measure((index) => ({ ...pipelineConfig(index), ...AVRO })),
 })
 
-function measure(configAt: (index: number) => Properties): Figures {
+function measure(configAt: (index: number) => Properties): NamedFigures {
   const files = Array.from({ length: FILES }, (_, index) => {
     const file = join(directory, `${index}.json`)
     writeFileSync(file, JSON.stringify({ ...configAt(index), name: `connector-${index}` }))

@@ -21,7 +21,7 @@ import { until } from '../src/real/until.ts'
 import type { Distribution } from '../fixture/launch/index.ts'
 import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { contenders } from './support/contenders.ts'
-import { median, printFigures, rounded, type Figures } from './support/figures.ts'
+import { median, printFigures, rounded, type NamedFigures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { positiveInteger } from './support/options.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
@@ -66,7 +66,7 @@ const program = new Command('npm run bench connect --')
 const [lines] = program.processedArgs as [number]
 const root = temporaryDirectory()
 await using cluster = await startCluster()
-const byContender = new Map<string, Figures>()
+const byContender = new Map<string, NamedFigures>()
 for (const contender of await contenders(program.opts<{ kafka: boolean }>().kafka)) {
   byContender.set(contender.name, await measure(contender, cluster))
 }
@@ -74,7 +74,10 @@ showProgress('')
 printFigures(byContender)
 console.table(await measureGroup())
 
-async function measure(contender: Distribution, { bootstrapServers }: Cluster): Promise<Figures> {
+async function measure(
+  contender: Distribution,
+  { bootstrapServers }: Cluster,
+): Promise<NamedFigures> {
   const group = contender.name.replaceAll(/[^A-Za-z]/g, '')
   showProgress(`${contender.name}: first start`)
   const first = await startWorker(contender, root, bootstrapServers, group)

@@ -24,7 +24,7 @@ import { ConnectorBench } from './connectors/connector-bench.ts'
 import { compareSink, sinkMemory } from './connectors/sink-speed.ts'
 import { SINK_TARGETS } from './connectors/sink-targets.ts'
 import { contenders } from './support/contenders.ts'
-import { printFigures, type Figures } from './support/figures.ts'
+import { printFigures, type NamedFigures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
 import { showProgress } from './support/progress.ts'
 
@@ -73,7 +73,7 @@ for (const [name, start] of Object.entries(SINK_TARGETS)) {
   report(name, await measureSink(bench, target))
 }
 
-function report(name: string, figures: Figures): void {
+function report(name: string, figures: NamedFigures): void {
   showProgress('')
   printFigures(new Map([[name, figures]]))
 }

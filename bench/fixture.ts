@@ -12,7 +12,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { buildPackage } from './support/contenders.ts'
-import { median, rounded, type Figures } from './support/figures.ts'
+import { median, rounded, type NamedFigures } from './support/figures.ts'
 import type { Cost } from './support/fixture-once.ts'
 import { removeTree } from '../src/real/remove-files.ts'
 import { positiveInteger } from './support/options.ts'
@@ -75,11 +75,11 @@ if (values.startup || values.tests) {
 }
 
 function measureResources(): Readonly<Record<string, number | undefined>> {
-  const inTurn = run<Figures>('inTurn')
-  const atOnce = run<Figures>('atOnce')
+  const inTurn = run<NamedFigures>('inTurn')
+  const atOnce = run<NamedFigures>('atOnce')
   return {
     '3 idle brokers, MiB above bare Node': rounded(
-      run<Figures>('idle')['memoryMiB']! - run<Figures>('bare')['memoryMiB']!,
+      run<NamedFigures>('idle')['memoryMiB']! - run<NamedFigures>('bare')['memoryMiB']!,
     ),
     '100 consecutive clusters, handles left': inTurn['handles'],
     '100 consecutive clusters, heap growth in MiB': rounded(inTurn['heapMiB']!),

@@ -20,7 +20,7 @@ import { RECORD_SIZES } from './mirror/mirror-bench.ts'
 import { measureOutage } from './mirror/target-outage.ts'
 import { compareThroughput } from './mirror/throughput.ts'
 import { contenders } from './support/contenders.ts'
-import { printFigures, type Figures } from './support/figures.ts'
+import { printFigures, type NamedFigures } from './support/figures.ts'
 import { countOption, parseMeasurements } from './support/options.ts'
 import { showProgress } from './support/progress.ts'
 
@@ -45,14 +45,14 @@ const distributions = await contenders(names.includes('throughput'))
 if (names.includes('first-record')) report(firstRecordTimes(options.starts))
 if (names.includes('throughput')) report(await compareThroughput(distributions, options))
 if (names.includes('outage')) {
-  const bySize = new Map<string, Figures>()
+  const bySize = new Map<string, NamedFigures>()
   for (const size of RECORD_SIZES) {
     bySize.set(size.name, await measureOutage(distributions[0]!, size, options))
   }
   report(bySize)
 }
 
-function report(columns: ReadonlyMap<string, Figures>): void {
+function report(columns: ReadonlyMap<string, NamedFigures>): void {
   showProgress('')
   printFigures(columns)
 }

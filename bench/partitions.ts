@@ -11,7 +11,7 @@ import { metadataApi } from '../src/wire/messages/03-metadata.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
 import type { Distribution } from '../fixture/launch/index.ts'
 import { contenders } from './support/contenders.ts'
-import { rounded, type Figures } from './support/figures.ts'
+import { rounded, type NamedFigures } from './support/figures.ts'
 import {
   adminOf,
   createServer,
@@ -62,7 +62,7 @@ for (const contender of await contenders(options.kafka)) {
 showProgress('')
 printCurve(points, 'partitions', options.json)
 
-async function measure(contender: Distribution, size: number): Promise<Figures> {
+async function measure(contender: Distribution, size: number): Promise<NamedFigures> {
   const { perTopic } = options
   const topics = Array.from({ length: Math.ceil(size / perTopic) }, (_, index) => ({
     name: `topic-${index}`,

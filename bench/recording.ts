@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
-import { median, rounded, type Figures } from './support/figures.ts'
+import { median, rounded, type NamedFigures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
 
 const PORT = 9092
@@ -44,14 +44,17 @@ for (const server of [
   ['start', '--port', String(PORT)],
   ['compose', '-f', file],
 ]) {
-  const rows: Record<string, Figures> = {}
+  const rows: Record<string, NamedFigures> = {}
   for (const [name, load] of Object.entries(LOADS)) {
     rows[`${server[0]}, ${name}`] = await compare(server, ['-e', PRODUCER, ...load.map(String)])
   }
   console.table(rows)
 }
 
-async function compare(server: readonly string[], producer: readonly string[]): Promise<Figures> {
+async function compare(
+  server: readonly string[],
+  producer: readonly string[],
+): Promise<NamedFigures> {
   const command = [fileURLToPath(BUILT_MAIN), ...server, '--', process.execPath, ...producer]
   const plain: number[] = []
   const recorded: number[] = []

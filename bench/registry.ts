@@ -21,7 +21,7 @@ import { LaunchedProcess } from '../fixture/launch/process/launched-process.ts'
 import { temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { compareConverters } from './support/converter-speed.ts'
-import { median, rounded, type Figures } from './support/figures.ts'
+import { median, rounded, type NamedFigures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
@@ -47,14 +47,14 @@ console.table({ [`process start until ${SCHEMAS} schemas are served, ms`]: await
 console.table(await compareConverters())
 
 /** The median difference between this build running `task` and `other` without a registry. */
-function addedCost(other: string, task: string): Figures {
+function addedCost(other: string, task: string): NamedFigures {
   const difference = (figure: string, count: number, flags: readonly string[]): number => {
     const run = (root: string, name: string): number => {
       const entry = pathToFileURL(join(root, 'dist/fixture/index.js')).href
       const args = [...flags, '--disable-warning=ExperimentalWarning', ONCE, entry, name]
       const figures = JSON.parse(
         execFileSync(process.execPath, args, { encoding: 'utf8' }),
-      ) as Figures
+      ) as NamedFigures
       return figures[figure] ?? Number.NaN
     }
     // The first pair warms the code cache. The order within a pair alternates.

@@ -19,16 +19,16 @@ import { buildPackage } from './support/contenders.ts'
 import { median } from './support/figures.ts'
 import { countOption } from './support/options.ts'
 import { CONSUMERS } from './support/test-consumers.ts'
-import type { Phases, TestCase } from './support/test-once.ts'
+import type { Phases, BenchTestCase } from './support/test-once.ts'
 
 const ONCE = join(import.meta.dirname, 'support/test-once.ts')
 
 interface Options {
-  readonly client: readonly TestCase['client'][]
-  readonly test: readonly TestCase['test'][]
+  readonly client: readonly BenchTestCase['client'][]
+  readonly test: readonly BenchTestCase['test'][]
   readonly settings: readonly string[]
-  readonly timing: readonly TestCase['timing'][]
-  readonly isolation: TestCase['isolation']
+  readonly timing: readonly BenchTestCase['timing'][]
+  readonly isolation: BenchTestCase['isolation']
   readonly runs: number
   readonly parallel: number
   readonly timeline?: true
@@ -73,7 +73,7 @@ async function work(): Promise<void> {
   for (let row = queue.shift(); row !== undefined; row = queue.shift()) {
     const { client, test, settings, timing } = row
     const isTuned = settings === 'tuned'
-    const testCase: TestCase = { client, test, isTuned, timing, isolation, hasTimeline }
+    const testCase: BenchTestCase = { client, test, isTuned, timing, isolation, hasTimeline }
     const args = ['--no-warnings', ONCE, JSON.stringify(testCase)]
     try {
       const { stdout, stderr } = await promisify(execFile)(process.execPath, args)

@@ -10,7 +10,7 @@ import {
   type ArgumentTool,
   type ParsedArguments,
 } from './options/argument-parser.ts'
-import type { Connection } from './tool-admin.ts'
+import type { ToolConnection } from './tool-admin.ts'
 import { executionMessage } from './tool-errors.ts'
 
 const FAILED = 1
@@ -67,8 +67,8 @@ export async function runArgumentTool(
 
 export function connectionOf(
   { values }: ParsedArguments,
-  properties: Connection['properties'],
-): Connection {
+  properties: ToolConnection['properties'],
+): ToolConnection {
   const servers = textOf(values, 'bootstrap-server')
   const controllers = textOf(values, 'bootstrap-controller')
   return controllers === null

@@ -1,7 +1,7 @@
 type Cell = string | number | null
 
 /** A column without a width is not padded. */
-export interface Column<Row> {
+export interface TextColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => Cell
   /** As with Java's `%-15s`, a longer cell shifts the rest of its row. */
@@ -13,7 +13,7 @@ export interface Column<Row> {
 /** The lines of a table, starting with the titles. A column that is `false` is omitted. */
 export function table<Row>(
   rows: readonly Row[],
-  all: readonly (Column<NoInfer<Row>> | false)[],
+  all: readonly (TextColumn<NoInfer<Row>> | false)[],
   separator = ' ',
 ): readonly string[] {
   const shown = all.filter((column) => column !== false)
@@ -28,7 +28,7 @@ export function table<Row>(
 /** Pads each column to its title or its widest cell, and follows it with a tab. */
 export function tabTable<Row>(
   rows: readonly Row[],
-  cellsByTitle: Readonly<Record<string, Column<Row>['cell']>>,
+  cellsByTitle: Readonly<Record<string, TextColumn<Row>['cell']>>,
 ): readonly string[] {
   const all = Object.entries(cellsByTitle)
   const fitted = all.map(([title, cell]) => ({ title, cell, minWidth: title.length }))

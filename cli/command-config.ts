@@ -8,7 +8,7 @@ import {
 import type { Properties } from '../src/client/index.ts'
 import { resolveSettings } from '../src/real/config-providers.ts'
 import { option, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
-import type { Connection } from './tool-admin.ts'
+import type { ToolConnection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
 import { toolHost } from './tool-host.ts'
 import {
@@ -62,7 +62,7 @@ function readToolFile(path: string): string {
 export function brokersOf(
   options: ParsedOptions,
   file = options.value('command-config'),
-): Connection {
+): ToolConnection {
   return {
     to: 'brokers',
     servers: options.value('bootstrap-server') ?? '',
@@ -71,7 +71,7 @@ export function brokersOf(
 }
 
 /** Like `brokersOf`, for the tools that also take `--bootstrap-controller`. */
-export function nodesOf(options: ParsedOptions): Connection {
+export function nodesOf(options: ParsedOptions): ToolConnection {
   const brokers = brokersOf(options)
   const servers = options.value('bootstrap-controller')
   return servers === null ? brokers : { ...brokers, to: 'controllers', servers }

@@ -4,7 +4,7 @@ import type { Admin } from '../src/client/index.ts'
 import { VERSION } from './environment.ts'
 import { optionHelp } from './options/option-help.ts'
 import { flag, parseOptions, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
-import { openAdmin, useAdmin, type Connection } from './tool-admin.ts'
+import { openAdmin, useAdmin, type ToolConnection } from './tool-admin.ts'
 import { executionMessage, OptionError, UsageError } from './tool-errors.ts'
 
 /** Each call writes one line. */
@@ -42,7 +42,7 @@ export interface PlainTool extends ToolDefinition {
 export interface KafkaTool extends ToolDefinition {
   /** Validates the options before connecting. */
   readonly check: (options: ParsedOptions, io: ToolIo) => void
-  readonly connection: (options: ParsedOptions) => Connection
+  readonly connection: (options: ParsedOptions) => ToolConnection
   readonly run: (admin: Admin, options: ParsedOptions, io: ToolIo) => Promise<void>
   /** Prints a failure. By default, its message goes to standard error. */
   readonly report?: (error: Error, phase: ToolPhase, io: ToolIo, args: readonly string[]) => void

@@ -1,7 +1,7 @@
 // Declares the flags that write files, and checks them against the rest of the command line.
 import { join } from 'node:path'
 import { Option, type Command } from 'commander'
-import type { NamedPath, Output, OutputFormat } from '../src/real/output-file.ts'
+import type { NamedPath, OutputFileOptions, OutputFormat } from '../src/real/output-file.ts'
 
 /** The placeholder of a flag whose value is a path. */
 export const PATH_VALUE = /[<[|](file|path|dir|folder)/
@@ -20,7 +20,7 @@ export class OutputOption extends Option {
     this.#contents = contents
   }
 
-  outputsAt(path: string): readonly Output[] {
+  outputsAt(path: string): readonly OutputFileOptions[] {
     const option = `--${this.name()}`
     if (typeof this.#contents === 'string') return [{ option, path, format: this.#contents }]
     return Object.entries(this.#contents).map(([name, format]) => ({

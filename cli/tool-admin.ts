@@ -4,7 +4,7 @@ import { toolHost } from './tool-host.ts'
 import { toolPorts } from './tool-ports.ts'
 import { withCallName, ToolError } from './tool-errors.ts'
 
-export interface Connection {
+export interface ToolConnection {
   readonly to: 'brokers' | 'controllers'
   /** `host:port,host:port`. */
   readonly servers: string
@@ -16,7 +16,7 @@ export interface Connection {
  * Unreachable nodes are reported to `warn`.
  */
 export async function openAdmin(
-  { servers, properties }: Connection,
+  { servers, properties }: ToolConnection,
   warn: (line: string) => void,
 ): Promise<Admin> {
   // Imported lazily to keep --help and usage errors fast.
@@ -40,7 +40,7 @@ export async function openAdmin(
 /** Runs an action, then closes the client. */
 export async function useAdmin<T>(
   admin: Admin,
-  { to }: Connection,
+  { to }: ToolConnection,
   action: (admin: Admin) => Promise<T>,
 ): Promise<T> {
   try {
@@ -53,7 +53,7 @@ export async function useAdmin<T>(
 
 /** Runs an action with a new admin client. */
 export async function withAdmin<T>(
-  connection: Connection,
+  connection: ToolConnection,
   io: { readonly err: (line: string) => void },
   action: (admin: Admin) => Promise<T>,
 ): Promise<T> {

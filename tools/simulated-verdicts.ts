@@ -1,5 +1,5 @@
 import { SimRandom } from '../src/sim/sim-random.ts'
-import { caseResult, type Comparison } from '../bench/report/report.ts'
+import { caseResult, type BaselineComparison } from '../bench/report/report.ts'
 import { compareReports, DEFAULT_THRESHOLDS } from '../bench/baseline/compare.ts'
 
 const STEPS = 2 ** 30
@@ -23,7 +23,7 @@ export interface Scenario {
 export function simulateVerdicts(
   { runs, cases, reports = 1, noise, baselineNoise = noise, drift, loss }: Scenario,
   trials: number,
-): Record<Comparison['verdict'], number> {
+): Record<BaselineComparison['verdict'], number> {
   const random = new SimRandom(0, 1)
   const uniform = (): number => (random.below(STEPS) + 0.5) / STEPS
   const vary = (deviation: number): number =>

@@ -1,7 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { formatValue } from '../cluster/load-case.ts'
 import { PRODUCTION_CASES } from '../cluster/standard-suite.ts'
-import type { CaseResult, Comparison, Report } from '../report/report.ts'
+import type { CaseResult, BaselineComparison, Report } from '../report/report.ts'
 import { readBaseline } from './baseline-file.ts'
 import { compareReports, DEFAULT_THRESHOLDS, type Thresholds } from './compare.ts'
 
@@ -26,12 +26,12 @@ export interface BaselineOptions extends Partial<Thresholds> {
 }
 
 /** A report before its runs. */
-export type Plan = Omit<Report, 'cases'> & {
+export type ReportPlan = Omit<Report, 'cases'> & {
   readonly cases: readonly Pick<CaseResult, 'name' | 'settings'>[]
 }
 
 /** One or more earlier reports, with which a new one is compared. */
-export class Baseline {
+export class BenchBaseline {
   readonly #options: BaselineOptions
   readonly #reports: readonly Report[]
   readonly #thresholds: Thresholds
@@ -57,7 +57,7 @@ export class Baseline {
   }
 
   /** Throws `ConfigError` unless the plan repeats the baseline's measurement. */
-  check(plan: Plan): void {
+  check(plan: ReportPlan): void {
     if (plan.settings.runs < MIN_RUNS) {
       throw new ConfigError(`--baseline requires at least ${MIN_RUNS} runs to estimate the noise`)
     }
@@ -72,7 +72,7 @@ export class Baseline {
     }
   }
 
-  compare(report: Report): Comparison {
+  compare(report: Report): BaselineComparison {
     const { node, os } = report.environment
     const notes = this.#reports.flatMap((before) => [
       ...differences(machineOf(before), machineOf(report)),
@@ -90,11 +90,14 @@ export class Baseline {
     }
   }
 
-  #mismatches(before: Report, plan: Plan): readonly string[] {
+  #mismatches(before: Report, plan: ReportPlan): readonly string[] {
     const kinds = differences(kindOf(before), kindOf(plan))
     if (kinds.length > 0) return kinds
     const { ignoresMachine = false, isSubset = false } = this.#options
-    const warmUpOf = ({ settings: { warmUpMs, maxWarmUpMs } }: Plan) => ({ warmUpMs, maxWarmUpMs })
+    const warmUpOf = ({ settings: { warmUpMs, maxWarmUpMs } }: ReportPlan) => ({
+      warmUpMs,
+      maxWarmUpMs,
+    })
     const lacked = lackedAdditions(before)
     const added = Object.fromEntries(lacked.flatMap(({ settings }) => Object.entries(settings)))
     const addedCases = plan.cases.length > 1 ? lacked.flatMap(({ cases }) => cases) : []
@@ -147,15 +150,15 @@ function readReports(files: readonly string[]): readonly Report[] {
   return reports
 }
 
-function kindOf({ benchmark, settings }: Plan): CaseResult['settings'] {
+function kindOf({ benchmark, settings }: ReportPlan): CaseResult['settings'] {
   return { benchmark, cluster: settings.bootstrapServer === null ? 'local' : 'external' }
 }
 
-function machineOf({ environment: { cpu, cores }, settings }: Plan): CaseResult['settings'] {
+function machineOf({ environment: { cpu, cores }, settings }: ReportPlan): CaseResult['settings'] {
   return { cpu, cores, bootstrapServer: settings.bootstrapServer }
 }
 
-function namesOnlyIn(one: Plan, other: Plan): readonly string[] {
+function namesOnlyIn(one: ReportPlan, other: ReportPlan): readonly string[] {
   const names = new Set(other.cases.map(({ name }) => name))
   return one.cases.map(({ name }) => name).filter((name) => !names.has(name))
 }

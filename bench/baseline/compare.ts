@@ -1,6 +1,6 @@
 // Decides whether a report is worse than its baseline. docs/reference/bench.md states the rules.
 import { METRICS, type MetricName } from '../report/metrics.ts'
-import type { CaseResult, Comparison, FigureChange, Report } from '../report/report.ts'
+import type { CaseResult, BaselineComparison, FigureChange, Report } from '../report/report.ts'
 import { studentT } from './student-t.ts'
 
 /** The chance of a false alarm over all figures, and of a false pass for one figure. */
@@ -11,7 +11,7 @@ const RESOURCES: readonly MetricName[] = ['brokerCpuSecondsPerGib', 'brokerRssMi
 /** These vary too much to require a conclusive result. */
 const OPTIONAL: readonly MetricName[] = ['latencyP99Ms', 'endToEndP99Ms', ...RESOURCES]
 
-export type Thresholds = Pick<Comparison, 'tolerancePercent' | 'sensitivityPercent'>
+export type Thresholds = Pick<BaselineComparison, 'tolerancePercent' | 'sensitivityPercent'>
 export const DEFAULT_THRESHOLDS: Thresholds = { tolerancePercent: 5, sensitivityPercent: 25 }
 
 /** The figures for which a pass must rule out a regression. */
@@ -40,7 +40,7 @@ export function compareReports(
   baselines: readonly Pick<Report, 'cases'>[],
   report: Pick<Report, 'benchmark' | 'cases'>,
   thresholds: Thresholds,
-): Pick<Comparison, 'verdict' | 'figures'> {
+): Pick<BaselineComparison, 'verdict' | 'figures'> {
   const samples = report.cases.flatMap((now) => {
     const before = baselines.flatMap(({ cases }) => cases.filter(({ name }) => name === now.name))
     if (before.length < baselines.length) return []

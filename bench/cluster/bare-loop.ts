@@ -7,7 +7,7 @@ import type { BareCalls } from '../load/bare-process.ts'
 import { ChildProgram } from '../load/child-program.ts'
 import { batchValues, encodeBatch } from '../load/payload.ts'
 import { produceRequest } from '../load/raw-producer.ts'
-import type { Run } from '../report/report.ts'
+import type { BenchRun } from '../report/report.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
 import { limitedLinks, type LoadCase } from './load-case.ts'
 import { measure, payloadOf, produceJob, toRun, type LoadRunOptions } from './load-run.ts'
@@ -50,7 +50,7 @@ export class BareLoop extends ChildProgram<BareCalls> {
   }
 
   /** Runs one case on new files, checks their sizes and deletes them. */
-  async runLoad(options: Omit<LoadRunOptions, 'target'>): Promise<Run> {
+  async runLoad(options: Omit<LoadRunOptions, 'target'>): Promise<BenchRun> {
     const { partitions, acks, compression, keys } = options.settings
     const values = batchValues(payloadOf(options.settings))
     const batch = encodeBatch(values, compression, keys)

@@ -5,8 +5,8 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { initProducerIdApi } from '../../src/wire/messages/22-init-producer-id.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { checkErrorCode, REQUEST_TIMEOUT_MS } from '../load/client.ts'
-import type { ProducerRoute, Route } from '../load/job.ts'
-import type { Target } from './target.ts'
+import type { ProducerRoute, LoadRoute } from '../load/job.ts'
+import type { BenchCluster } from './target.ts'
 
 /** Kafka's controller limits the number of metadata records that one request may cause. */
 export const PARTITIONS_PER_REQUEST = 2000
@@ -14,17 +14,17 @@ const PARTITIONS_PER_PRODUCE = 200
 /** Later versions identify a topic by its ID. */
 export const BY_TOPIC_NAME = { limits: { max: 12 } }
 
-export type Leader = Route & { readonly id: number }
+export type TopicLeader = LoadRoute & { readonly id: number }
 
 export interface BenchTopic {
   readonly name: string
   readonly partitions: number
-  readonly leaders: readonly Leader[]
+  readonly leaders: readonly TopicLeader[]
 }
 
 /** Grows a new topic to `partitions`, and waits until every partition's leader serves requests. */
 export async function openTopic(
-  target: Target,
+  target: BenchCluster,
   name: string,
   partitions: number,
 ): Promise<BenchTopic> {
@@ -87,8 +87,8 @@ export async function produce(
 
 /** Gives each connection its own producer ID. */
 export async function withProducerIds(
-  target: Target,
-  routes: readonly Route[],
+  target: BenchCluster,
+  routes: readonly LoadRoute[],
 ): Promise<readonly ProducerRoute[]> {
   const request = { transactionalId: null, transactionTimeoutMs: REQUEST_TIMEOUT_MS }
   const assigned: ProducerRoute[] = []

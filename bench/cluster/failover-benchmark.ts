@@ -3,11 +3,11 @@ import { Generator } from '../load/generator.ts'
 import type { Acks, ClientName } from '../load/job.ts'
 import { batchValues, type Compression } from '../load/payload.ts'
 import { latencyFigures } from '../report/metrics.ts'
-import { caseResult, type Report, type Run } from '../report/report.ts'
-import { alternate, type Session } from './session.ts'
+import { caseResult, type Report, type BenchRun } from '../report/report.ts'
+import { alternate, type BenchSession } from './session.ts'
 import { leadersOf, openTopic } from './bench-topic.ts'
 import { checkReplicationFactor } from './load-case.ts'
-import type { Target } from './target.ts'
+import type { BenchCluster } from './target.ts'
 import { verifyNumbered } from './verify.ts'
 
 /** The load runs for this long before the leader is stopped, and after the election. */
@@ -31,7 +31,7 @@ export interface FailoverSettings {
 
 /** Stops a partition's leader under load. On an external cluster, the user stops it. */
 export async function runFailoverBenchmark(
-  session: Session,
+  session: BenchSession,
   settings: FailoverSettings,
 ): Promise<Report> {
   checkReplicationFactor(settings.replicationFactor, settings.brokers)
@@ -51,11 +51,11 @@ export async function runFailoverBenchmark(
 }
 
 async function failOver(
-  session: Session,
-  target: Target,
+  session: BenchSession,
+  target: BenchCluster,
   generator: Generator,
   settings: FailoverSettings,
-): Promise<Run> {
+): Promise<BenchRun> {
   const { client, acks, rate, replicationFactor, compression } = settings
   const payload = { recordBytes: settings.recordSize, batchBytes: 0, compression }
   const placement = session.isExternal
@@ -120,7 +120,7 @@ async function failOver(
 
 /** Losing the active controller too takes longer, so it must not be left to chance. */
 async function chooseReplicas(
-  target: Target,
+  target: BenchCluster,
   settings: FailoverSettings,
 ): Promise<readonly number[]> {
   const { leaderId } = await target.admin.quorum.describe()

@@ -9,11 +9,11 @@ import {
   caseResult,
   type CaseResult,
   type Report,
-  type Run,
+  type BenchRun,
   type WarmUp,
 } from '../report/report.ts'
 import { BareLoop, hasBareLoop } from './bare-loop.ts'
-import { alternate, type Session } from './session.ts'
+import { alternate, type BenchSession } from './session.ts'
 import {
   limitedLinks,
   networkLimits,
@@ -22,7 +22,7 @@ import {
   type NamedCase,
 } from './load-case.ts'
 import { runLoad, type LoadRunOptions } from './load-run.ts'
-import type { Target } from './target.ts'
+import type { BenchCluster } from './target.ts'
 import { warmUp, type WarmUpLimits } from './warm-up.ts'
 
 /** A JVM's throughput can stay flat for many seconds while it compiles, and then rise again. */
@@ -41,7 +41,7 @@ const WARM_UP_SCALE = 64
 const DISK = { factor: 1.25, replicaBytes: 32 * 1024 }
 const GIB = 2 ** 30
 
-type RunOptions = LoadRunOptions<Target | BareLoop>
+type RunOptions = LoadRunOptions<BenchCluster | BareLoop>
 
 export interface LoadOptions {
   readonly cases: readonly NamedCase[]
@@ -54,7 +54,7 @@ export interface LoadOptions {
 /** Cases share their clusters if they have as many brokers, and agree on the proxy and on TLS. */
 export async function runLoadBenchmark(
   benchmark: LoadBenchmark,
-  session: Session,
+  session: BenchSession,
   options: LoadOptions,
 ): Promise<Report> {
   const { cases } = options
@@ -73,15 +73,15 @@ export async function runLoadBenchmark(
   )
   for (const group of groups.values()) {
     await using network = needsProxy(group[0]!) ? new Network(session.signal) : null
-    const measureGroup = async (targets: readonly Target[]): Promise<void> => {
+    const measureGroup = async (targets: readonly BenchCluster[]): Promise<void> => {
       // The bare loop skips some cases, so each server has its own code paths.
-      const warmed = new Map<Target | BareLoop, Set<string>>()
+      const warmed = new Map<BenchCluster | BareLoop, Set<string>>()
       for (const each of group) {
         const { settings } = each
         const run = { generator, network, settings, measuresEndToEnd: benchmark === 'latency' }
         session.progress(`Case ${results.size + 1} of ${cases.length}: ${each.name}`)
         const servers = loop !== null && hasBareLoop(settings) ? [loop, ...targets] : targets
-        const warmUps = new Map<Target | BareLoop, WarmUp>()
+        const warmUps = new Map<BenchCluster | BareLoop, WarmUp>()
         for (const target of servers) {
           const paths = warmed.get(target) ?? new Set<string>()
           if (limits.maxMs === 0 || paths.has(codePathOf(settings))) continue
@@ -121,7 +121,7 @@ function needsProxy({ settings }: NamedCase): boolean {
   return limitedLinks(settings).length > 0
 }
 
-function checkOptions(session: Session, { cases, bareLoop }: LoadOptions): void {
+function checkOptions(session: BenchSession, { cases, bareLoop }: LoadOptions): void {
   if (bareLoop === true && !cases.some(({ settings }) => hasBareLoop(settings))) {
     throw new ConfigError(
       '--bare-loop requires a produce case with the raw client, and without --rate, network limits, --idempotent, --tls, --consumers or --partitions-per-request',
@@ -136,12 +136,12 @@ function checkOptions(session: Session, { cases, bareLoop }: LoadOptions): void 
   if (!session.isExternal) checkFreeSpace(cases)
 }
 
-function runOn({ target, ...options }: RunOptions): Promise<Run> {
+function runOn({ target, ...options }: RunOptions): Promise<BenchRun> {
   return target instanceof BareLoop ? target.runLoad(options) : runLoad({ ...options, target })
 }
 
 async function warmUpTarget(
-  session: Session,
+  session: BenchSession,
   run: Omit<RunOptions, 'isWarmUp'>,
   limits: WarmUpLimits,
 ): Promise<WarmUp> {

@@ -5,13 +5,13 @@ import {
   type GeneratorResult,
   type Job,
   type ProduceJob,
-  type Route,
+  type LoadRoute,
 } from '../load/job.ts'
 import { batchValues, encodeBatch, type PayloadSpec } from '../load/payload.ts'
 import type { Network } from '../network/network.ts'
 import type { Traffic } from '../network/shaping-proxy.ts'
 import { latencyFigures } from '../report/metrics.ts'
-import type { Run } from '../report/report.ts'
+import type { BenchRun } from '../report/report.ts'
 import {
   openTopic,
   PARTITIONS_PER_REQUEST,
@@ -22,8 +22,8 @@ import {
 import { networkLimits, type LoadCase } from './load-case.ts'
 import { touchPageCache } from './page-cache.ts'
 import { planRoutes } from './routes.ts'
-import type { Target } from './target.ts'
-import { expectedEndOffsets, verifyBatches, type Written } from './verify.ts'
+import type { BenchCluster } from './target.ts'
+import { expectedEndOffsets, verifyBatches, type ClaimedWrites } from './verify.ts'
 
 const GIB = 2 ** 30
 const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588
@@ -31,9 +31,9 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588
 const FILL = { durationMs: 10_000, connections: 8 }
 const RSS_INTERVAL_MS = 500
 
-type Measured = Pick<Target, 'cpuMs' | 'residentMib' | 'untilQuiet'>
+type Measured = Pick<BenchCluster, 'cpuMs' | 'residentMib' | 'untilQuiet'>
 
-export interface LoadRunOptions<Server = Target> {
+export interface LoadRunOptions<Server = BenchCluster> {
   readonly target: Server
   readonly generator: Generator
   /** The proxy in front of the brokers, if the case limits a link. */
@@ -54,7 +54,7 @@ type Measurement = GeneratorResult & {
 }
 
 /** Runs one case on a fresh topic, verifies the log and deletes the topic. */
-export function runLoad(options: LoadRunOptions): Promise<Run> {
+export function runLoad(options: LoadRunOptions): Promise<BenchRun> {
   const { target, settings } = options
   const { compression } = settings
   const values = batchValues(payloadOf(settings))
@@ -68,7 +68,7 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
     replicationFactor: settings.replicationFactor,
     configs: { 'max.message.bytes': String(maxMessageBytes), 'cleanup.policy': 'delete' },
   }
-  const run = async (name: string): Promise<Run> => {
+  const run = async (name: string): Promise<BenchRun> => {
     const topic = await openTopic(target, name, settings.partitions)
     await primeTopic(target.admin, topic, encodeBatch(values.slice(0, 1), 'none'))
     const { bootstrapServers, security } = target
@@ -104,7 +104,7 @@ export function payloadOf(settings: LoadCase): PayloadSpec {
 /** Throws `ConfigError` if a connection would have too few partitions for a request. */
 export function produceJob(
   { settings, measuresEndToEnd }: Omit<LoadRunOptions, 'target'>,
-  { name, leaders }: { readonly name: string; readonly leaders: readonly Route[] },
+  { name, leaders }: { readonly name: string; readonly leaders: readonly LoadRoute[] },
   batchBytes: number,
 ): ProduceJob {
   const { partitionsPerRequest } = settings
@@ -142,7 +142,7 @@ async function produce(
   topic: BenchTopic,
   job: ProduceJob,
   values: readonly Buffer[],
-): Promise<Run> {
+): Promise<BenchRun> {
   const measurement = await measure(options, job)
   const verification = await verifyBatches(
     options.target,
@@ -157,7 +157,7 @@ async function fetch(
   topic: BenchTopic,
   job: ProduceJob,
   values: readonly Buffer[],
-): Promise<Run> {
+): Promise<BenchRun> {
   const { target, settings } = options
   const fillRoutes = planRoutes(topic.leaders, Math.min(FILL.connections, topic.partitions))
   const fill: ProduceJob = {
@@ -216,12 +216,19 @@ export async function measure(
   return { ...result, brokerCpuMs, rssMib }
 }
 
-function writtenBy(job: ProduceJob, result: GeneratorResult, values: readonly Buffer[]): Written {
+function writtenBy(
+  job: ProduceJob,
+  result: GeneratorResult,
+  values: readonly Buffer[],
+): ClaimedWrites {
   const ackedOffsets = job.acks === '0' ? null : result.ackedOffsets!
   return { values, sentBatches: result.sentBatches!, ackedOffsets }
 }
 
-export function toRun(measurement: Measurement, job: Pick<ProduceJob, 'payload' | 'routes'>): Run {
+export function toRun(
+  measurement: Measurement,
+  job: Pick<ProduceJob, 'payload' | 'routes'>,
+): BenchRun {
   const { records, elapsedMs, brokerCpuMs, proxy } = measurement
   const bytes = records * job.payload.recordBytes
   const figures = {

@@ -1,10 +1,13 @@
-import type { Route } from '../load/job.ts'
+import type { LoadRoute } from '../load/job.ts'
 
 /**
  * Spreads `connections` over the leaders in proportion to their partitions, and the partitions over
  * those connections. Every leader gets at least one. Surplus connections share partitions.
  */
-export function planRoutes(leaders: readonly Route[], connections: number): readonly Route[] {
+export function planRoutes(
+  leaders: readonly LoadRoute[],
+  connections: number,
+): readonly LoadRoute[] {
   const shares = leaders.map((leader) => ({ leader, count: 1 }))
   const loadOf = ({ leader, count }: (typeof shares)[number]): number =>
     leader.partitions.length / count

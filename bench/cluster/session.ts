@@ -9,10 +9,10 @@ import {
 } from '../../fixture/launch/index.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
-import type { Baseline, Plan } from '../baseline/baseline.ts'
+import type { BenchBaseline, ReportPlan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
-import type { CaseResult, Report, Run } from '../report/report.ts'
-import { Target } from './target.ts'
+import type { CaseResult, Report, BenchRun } from '../report/report.ts'
+import { BenchCluster } from './target.ts'
 import { createTlsConfigs } from './tls-configs.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
@@ -32,7 +32,7 @@ export interface SessionOptions {
   /** Broker properties for every cluster that the session starts. */
   readonly set?: Properties
   readonly runs: number
-  readonly baseline?: Baseline
+  readonly baseline?: BenchBaseline
 }
 
 export interface SessionHooks {
@@ -43,7 +43,7 @@ export interface SessionHooks {
 }
 
 /** What all benchmarks share: the clusters to measure, progress output and the report's heading. */
-export class Session {
+export class BenchSession {
   readonly options: SessionOptions
   readonly signal: AbortSignal
   readonly progress: (line: string) => void
@@ -74,10 +74,10 @@ export class Session {
   }
 
   /** Throws `ConfigError` for a bad property, and `MissingRequirementError` without Kafka. */
-  static async open(options: SessionOptions, hooks: SessionHooks): Promise<Session> {
+  static async open(options: SessionOptions, hooks: SessionHooks): Promise<BenchSession> {
     checkSettingNames(options.set ?? {})
     const kafka = options.against === undefined ? null : await findKafka(options, hooks)
-    return new Session(options, hooks, kafka)
+    return new BenchSession(options, hooks, kafka)
   }
 
   get isExternal(): boolean {
@@ -87,14 +87,14 @@ export class Session {
   /** Starts a cluster of each distribution, or connects to the external one, during `action`. */
   async withTargets<T>(
     brokers: number | null,
-    action: (targets: readonly Target[]) => Promise<T>,
+    action: (targets: readonly BenchCluster[]) => Promise<T>,
     { network = null, tls = false }: { network?: Network | null; tls?: boolean } = {},
   ): Promise<T> {
     const { bootstrapServer, security } = this.options
-    const targets: Target[] = []
+    const targets: BenchCluster[] = []
     try {
       if (bootstrapServer !== undefined) {
-        targets.push(await Target.connect(bootstrapServer, this, security))
+        targets.push(await BenchCluster.connect(bootstrapServer, this, security))
       }
       const certificates = tls ? await createTlsConfigs() : undefined
       for (const distribution of this.distributions) {
@@ -106,7 +106,7 @@ export class Session {
           proxy: network?.listen.bind(network),
           tls: certificates?.broker,
         }
-        targets.push(await Target.start(distribution, options, this, certificates?.client))
+        targets.push(await BenchCluster.start(distribution, options, this, certificates?.client))
       }
       return await action(targets)
     } finally {
@@ -115,7 +115,7 @@ export class Session {
   }
 
   /** Throws `ConfigError` if these cases cannot be compared with the baseline. */
-  checkPlan(benchmark: Report['benchmark'], cases: Plan['cases'], settings = {}): void {
+  checkPlan(benchmark: Report['benchmark'], cases: ReportPlan['cases'], settings = {}): void {
     this.options.baseline?.check({ ...this.#describe(benchmark, settings), cases })
   }
 
@@ -159,12 +159,12 @@ function javaVersion({ java }: ApacheKafka): string {
 
 /** Runs the sides in turn, so that a change in the machine's speed affects them alike. */
 export async function alternate<Side extends { readonly name: string }>(
-  session: Session,
+  session: BenchSession,
   sides: readonly Side[],
-  runOnce: (side: Side, isLast: boolean) => Promise<Run>,
-): Promise<readonly (readonly Run[])[]> {
+  runOnce: (side: Side, isLast: boolean) => Promise<BenchRun>,
+): Promise<readonly (readonly BenchRun[])[]> {
   const { runs } = session.options
-  const bySide = sides.map((): Run[] => [])
+  const bySide = sides.map((): BenchRun[] => [])
   for (let number = 1; number <= runs; number += 1) {
     for (const [index, side] of sides.entries()) {
       session.signal.throwIfAborted()

@@ -5,12 +5,12 @@ import { LocalCluster, type Distribution } from '../../fixture/launch/index.ts'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { encodeBatch } from '../load/payload.ts'
-import type { Figures } from '../report/metrics.ts'
-import { caseResult, type CaseResult, type Report, type Run } from '../report/report.ts'
+import type { MetricFigures } from '../report/metrics.ts'
+import { caseResult, type CaseResult, type Report, type BenchRun } from '../report/report.ts'
 import { programUrl } from '../../src/real/program-url.ts'
-import { alternate, type Session } from './session.ts'
+import { alternate, type BenchSession } from './session.ts'
 import { openTopic, primeTopic } from './bench-topic.ts'
-import { Target } from './target.ts'
+import { BenchCluster } from './target.ts'
 import { verifyNumbered } from './verify.ts'
 
 /** Node's default, which must not move with the child's temporary directory. */
@@ -38,7 +38,7 @@ export interface StartupSettings {
 
 /** Every kind of cluster is started once before it is measured, to fill the caches. */
 export async function runStartupBenchmark(
-  session: Session,
+  session: BenchSession,
   { brokers, embedded }: StartupSettings,
 ): Promise<Report> {
   const { distributions } = session
@@ -62,17 +62,17 @@ export async function runStartupBenchmark(
 
 /** Formatting the storage is not part of the measurement. */
 async function startServers(
-  session: Session,
+  session: BenchSession,
   distribution: Distribution,
   brokers: number,
-): Promise<Run> {
+): Promise<BenchRun> {
   const { properties } = session
   await using cluster = await LocalCluster.create(distribution, { brokers, properties })
   const startMs = performance.now()
   cluster.launch()
   await cluster.untilReady(POLL_MS)
   const readyMs = performance.now() - startMs
-  const target = Target.of(distribution.name, cluster, session)
+  const target = BenchCluster.of(distribution.name, cluster, session)
   try {
     const replicationFactor = Math.min(brokers, MAX_REPLICATION_FACTOR)
     return await target.withTopic({ partitions: 1, replicationFactor }, async (name) => {
@@ -97,10 +97,13 @@ async function startServers(
   }
 }
 
-async function measureEmbedded(session: Session, kind: string): Promise<readonly CaseResult[]> {
+async function measureEmbedded(
+  session: BenchSession,
+  kind: string,
+): Promise<readonly CaseResult[]> {
   const cases = Object.entries(EMBEDDED_CASES[kind]!)
   const name = session.distributions[0]!.name
-  const processes: (readonly Figures[])[] = []
+  const processes: (readonly MetricFigures[])[] = []
   session.progress(cases[0]![0])
   await startEmbedded(kind)
   await alternate(session, [{ name }], async () => {
@@ -114,7 +117,7 @@ async function measureEmbedded(session: Session, kind: string): Promise<readonly
   })
 }
 
-async function startEmbedded(kind: string): Promise<readonly Figures[]> {
+async function startEmbedded(kind: string): Promise<readonly MetricFigures[]> {
   // A child that is killed cannot remove its own data.
   const directory = temporaryDirectory()
   try {
@@ -128,7 +131,7 @@ async function startEmbedded(kind: string): Promise<readonly Figures[]> {
       },
     })
     await child.succeeded()
-    return JSON.parse(child.stdout) as readonly Figures[]
+    return JSON.parse(child.stdout) as readonly MetricFigures[]
   } finally {
     removeDirectory(directory)
   }

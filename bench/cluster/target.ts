@@ -34,7 +34,7 @@ interface Hooks {
 }
 
 /** A cluster under measurement: either broker processes that it owns, or an external cluster. */
-export class Target {
+export class BenchCluster {
   readonly name: string
   readonly bootstrapServers: string
   readonly security: Properties
@@ -68,17 +68,21 @@ export class Target {
     options: LocalClusterOptions,
     hooks: Hooks,
     security: Properties = {},
-  ): Promise<Target> {
+  ): Promise<BenchCluster> {
     const cluster = await LocalCluster.start(distribution, options)
-    return new Target(distribution.name, cluster.bootstrapServers, cluster, hooks, security)
+    return new BenchCluster(distribution.name, cluster.bootstrapServers, cluster, hooks, security)
   }
 
   /** Takes over a launched cluster. */
-  static of(name: string, cluster: LocalCluster, hooks: Hooks): Target {
-    return new Target(name, cluster.bootstrapServers, cluster, hooks)
+  static of(name: string, cluster: LocalCluster, hooks: Hooks): BenchCluster {
+    return new BenchCluster(name, cluster.bootstrapServers, cluster, hooks)
   }
 
-  static async connect(servers: string, hooks: Hooks, security: Properties = {}): Promise<Target> {
+  static async connect(
+    servers: string,
+    hooks: Hooks,
+    security: Properties = {},
+  ): Promise<BenchCluster> {
     const admin = createAdmin({ bootstrapServers: servers, security }, CONNECT_TIMEOUT_MS)
     hooks.signal.addEventListener('abort', () => void admin.close())
     let fetchVersion: number
@@ -97,7 +101,7 @@ export class Target {
         `benchmarks require Kafka 2.3 or later, and ${servers} is older`,
       )
     }
-    return new Target(servers, servers, null, hooks, security)
+    return new BenchCluster(servers, servers, null, hooks, security)
   }
 
   /** Closed when the benchmark is aborted or a broker dies, which rejects any pending call. */
@@ -246,7 +250,7 @@ function hasEntry(path: string, prefix: string): boolean {
 }
 
 /** Uses a new client, which an abort does not close. */
-async function deleteExternalTopic(target: Target, topic: string): Promise<void> {
+async function deleteExternalTopic(target: BenchCluster, topic: string): Promise<void> {
   const admin = createAdmin(target, DELETE_TIMEOUT_MS)
   try {
     await admin.deleteTopics([topic], { ifExists: true })
@@ -258,7 +262,7 @@ async function deleteExternalTopic(target: Target, topic: string): Promise<void>
 }
 
 function createAdmin(
-  { bootstrapServers, security }: Pick<Target, 'bootstrapServers' | 'security'>,
+  { bootstrapServers, security }: Pick<BenchCluster, 'bootstrapServers' | 'security'>,
   timeoutMs: number,
 ): Admin {
   const [timeout, backoff] = [String(timeoutMs), String(RETRY_BACKOFF_MS)]

@@ -9,29 +9,29 @@ import { FIRST_OFFSET } from '../load/job.ts'
 import { numberedValue } from '../load/payload.ts'
 import type { Verification } from '../report/report.ts'
 import { BY_TOPIC_NAME, endOffsets, type BenchTopic } from './bench-topic.ts'
-import type { Target } from './target.ts'
+import type { BenchCluster } from './target.ts'
 
 const READ_BACK = { partitions: 64, bytes: 16 * 1024 * 1024 }
 /** With acks=1 or 0, the high watermark lags behind the producer. */
 const CATCH_UP_MS = 30_000
 
 /** What the generator claims to have written to a topic, in batches of the same values. */
-export interface Written {
+export interface ClaimedWrites {
   readonly values: readonly Buffer[]
   readonly sentBatches: readonly number[]
   /** Null with acks=0. */
   readonly ackedOffsets: readonly Float64Array[] | null
 }
 
-export function expectedEndOffsets({ values, sentBatches }: Written): readonly number[] {
+export function expectedEndOffsets({ values, sentBatches }: ClaimedWrites): readonly number[] {
   return sentBatches.map((batches) => FIRST_OFFSET + batches * values.length)
 }
 
 /** Throws `KafketteError` VERIFICATION unless the log holds exactly what was written. */
 export async function verifyBatches(
-  target: Target,
+  target: BenchCluster,
   topic: BenchTopic,
-  written: Written,
+  written: ClaimedWrites,
   catchUpMs = CATCH_UP_MS,
 ): Promise<Verification> {
   const { values, sentBatches, ackedOffsets } = written
@@ -79,7 +79,7 @@ export async function verifyBatches(
  * of its acknowledgement. Other offsets may hold the duplicates of a producer without idempotence.
  */
 export async function verifyNumbered(
-  target: Target,
+  target: BenchCluster,
   { topic, leader }: { readonly topic: string; readonly leader: number },
   value: Buffer,
   ackedOffsets: Float64Array,
@@ -101,7 +101,7 @@ export async function verifyNumbered(
 }
 
 async function verifyEndOffsets(
-  target: Target,
+  target: BenchCluster,
   topic: BenchTopic,
   expected: readonly number[],
   catchUpMs: number,
@@ -114,7 +114,7 @@ async function verifyEndOffsets(
 
 /** Returns the end offsets once they have reached `expected`, or after the timeout. */
 async function untilCaughtUp(
-  target: Target,
+  target: BenchCluster,
   topic: string,
   expected: readonly number[],
   timeoutMs: number,

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ConnectWorker } from '../../fixture/launch/index.ts'
-import { median, rounded, type Figures } from '../support/figures.ts'
+import { median, rounded, type NamedFigures } from '../support/figures.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
 import { showProgress } from '../support/progress.ts'
@@ -15,7 +15,7 @@ type CaptureRun = Readonly<Record<(typeof PHASES)[number], RunFigures>>
 export async function compareCapture(
   bench: ConnectorBench,
   database: CapturedDatabase,
-): Promise<Figures> {
+): Promise<NamedFigures> {
   const { rows, pairs } = bench.options
   const table = await filledTable(bench, database, rows)
   await using ours = await bench.startWorker('kafkette')
@@ -42,7 +42,7 @@ export async function compareCapture(
 export async function captureMemory(
   bench: ConnectorBench,
   database: CapturedDatabase,
-): Promise<Figures> {
+): Promise<NamedFigures> {
   const figures: Record<string, number> = {}
   for (const rows of MEMORY_ROWS) {
     const table = await filledTable(bench, database, rows)

@@ -1,5 +1,5 @@
 import type { ConnectWorker } from '../../fixture/launch/index.ts'
-import { median, rounded, type Figures } from '../support/figures.ts'
+import { median, rounded, type NamedFigures } from '../support/figures.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
 import { showProgress } from '../support/progress.ts'
@@ -9,7 +9,10 @@ import { ORDER_SCHEMA, ordersFrom, type SinkTarget } from './orders.ts'
 const PRODUCE_ROWS = 10_000
 
 /** Runs the connector and the bare loop in turn. */
-export async function compareSink(bench: ConnectorBench, target: SinkTarget): Promise<Figures> {
+export async function compareSink(
+  bench: ConnectorBench,
+  target: SinkTarget,
+): Promise<NamedFigures> {
   const { rows, pairs } = bench.options
   await using topic = await filledTopic(bench, target, rows)
   await using worker = await bench.startWorker('kafkette')
@@ -29,7 +32,7 @@ export async function compareSink(bench: ConnectorBench, target: SinkTarget): Pr
   }
 }
 
-export async function sinkMemory(bench: ConnectorBench, target: SinkTarget): Promise<Figures> {
+export async function sinkMemory(bench: ConnectorBench, target: SinkTarget): Promise<NamedFigures> {
   const figures: Record<string, number> = {}
   for (const rows of MEMORY_ROWS) {
     await using topic = await filledTopic(bench, target, rows)

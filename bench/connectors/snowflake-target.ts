@@ -7,7 +7,7 @@ import { startFakesnow, USER } from '../../fixture/launch/servers/index.ts'
 import { loadDriver } from '../../connectors/common/drivers.ts'
 import {
   driverEnvironment,
-  type Connection,
+  type SnowflakeConnection,
   type Driver,
 } from '../../connectors/snowflake/index.ts'
 import type { SinkTarget } from './orders.ts'
@@ -71,7 +71,7 @@ export async function snowflakeTarget(): Promise<SinkTarget> {
   }
 }
 
-async function connect(accessUrl: string, privateKey: string): Promise<Connection> {
+async function connect(accessUrl: string, privateKey: string): Promise<SnowflakeConnection> {
   // Without these variables, importing the driver contacts cloud metadata services.
   Object.assign(env, driverEnvironment({}))
   const { default: driver } = await loadDriver<{ default: Driver }>(

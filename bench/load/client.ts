@@ -1,7 +1,7 @@
 // What a workload needs from a client. The raw client and kafkajs both implement it.
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { errorMessage, errorName } from '../../src/wire/error-codes.ts'
-import type { FetchJob, ProduceJob, ProducerRoute, Route } from './job.ts'
+import type { FetchJob, ProduceJob, ProducerRoute, LoadRoute } from './job.ts'
 
 export interface ProduceListener {
   onSent(partition: number): void
@@ -34,7 +34,7 @@ export interface ConsumerConnection {
   close(): Promise<void>
 }
 
-export interface Client {
+export interface LoadClient {
   producer(
     job: ProduceJob,
     route: ProducerRoute,
@@ -43,7 +43,7 @@ export interface Client {
   /** Rereads the log for a fetch job, and follows its end for a produce job. */
   consumer(
     job: ProduceJob | FetchJob,
-    route: Route,
+    route: LoadRoute,
     listener: FetchListener,
   ): Promise<ConsumerConnection>
 }

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Client, ConsumerConnection, FetchListener } from './client.ts'
+import type { LoadClient, ConsumerConnection, FetchListener } from './client.ts'
 import type { FetchJob, Load } from './job.ts'
 import { LatencyHistogram } from './latency-histogram.ts'
 
 /** Rereads a topic for the job's duration, and counts the records of complete batches. */
-export async function openFetchLoad(job: FetchJob, client: Client): Promise<Load> {
+export async function openFetchLoad(job: FetchJob, client: LoadClient): Promise<Load> {
   const latency = new LatencyHistogram()
   const failed = Promise.withResolvers<never>()
   failed.promise.catch(() => undefined)

@@ -10,13 +10,13 @@ export type ClientName = 'raw' | 'kafkajs'
 export type Acks = '0' | '1' | 'all'
 
 /** One connection: a broker, and the partitions that it leads and the connection uses. */
-export interface Route {
+export interface LoadRoute {
   readonly host: string
   readonly port: number
   readonly partitions: readonly number[]
 }
 
-export interface ProducerRoute extends Route {
+export interface ProducerRoute extends LoadRoute {
   /** Makes the connection an idempotent producer. */
   readonly producerId?: number
 }
@@ -43,14 +43,14 @@ export interface ProduceJob extends TopicJob {
   /** Records per second, or null to send as fast as the broker responds. */
   readonly rate: number | null
   /** The connections that consume the records during the run. May be empty. */
-  readonly consumers: readonly Route[]
+  readonly consumers: readonly LoadRoute[]
   /** Requires that each partition has one consumer. */
   readonly measuresEndToEnd: boolean
 }
 
 export interface FetchJob extends TopicJob {
   readonly kind: 'fetch'
-  readonly routes: readonly Route[]
+  readonly routes: readonly LoadRoute[]
   /** By partition. A consumer that reaches the end starts again at `FIRST_OFFSET`. */
   readonly endOffsets: readonly number[]
   readonly durationMs: number

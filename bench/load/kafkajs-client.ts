@@ -7,7 +7,7 @@ import {
   REQUEST_TIMEOUT_MS,
   RETRY_BACKOFF_MS,
   WIRE_ACKS,
-  type Client,
+  type LoadClient,
   type ConsumerConnection,
   type FetchListener,
   type ProduceListener,
@@ -20,7 +20,7 @@ import {
   type FetchJob,
   type Job,
   type ProduceJob,
-  type Route,
+  type LoadRoute,
 } from './job.ts'
 import { batchValues, codecOf, type PayloadSpec } from './payload.ts'
 
@@ -42,7 +42,7 @@ for (const codec of (['snappy', 'lz4', 'zstd'] as const).map(codecOf)) {
 }
 
 /** Each connection is a separate kafkajs producer or consumer. */
-export function createClient(payload: PayloadSpec): Client {
+export function createClient(payload: PayloadSpec): LoadClient {
   const values = batchValues(payload)
   return {
     producer: (job, route, listener) => openProducer(job, route, values, listener),
@@ -104,7 +104,7 @@ async function connectProducer(job: ProduceJob | FailoverJob, retry: RetryOption
 
 async function openProducer(
   job: ProduceJob,
-  { partitions }: Route,
+  { partitions }: LoadRoute,
   values: readonly Buffer[],
   listener: ProduceListener,
 ): Promise<ProducerConnection> {
@@ -140,7 +140,7 @@ async function openProducer(
 /** kafkajs consumes only in a group, so each consumer has its own and commits no offsets. */
 async function openConsumer(
   job: ProduceJob | FetchJob,
-  { partitions }: Route,
+  { partitions }: LoadRoute,
   listener: FetchListener,
 ): Promise<ConsumerConnection> {
   const { topic } = job

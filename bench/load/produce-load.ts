@@ -1,7 +1,7 @@
 import { TimeoutError } from '../../src/base/errors.ts'
 import {
   REQUEST_TIMEOUT_MS,
-  type Client,
+  type LoadClient,
   type ConsumerConnection,
   type FetchListener,
   type ProduceListener,
@@ -60,7 +60,7 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
   }
 
   /** Connects one at a time, so that the broker's accept queue never overflows. */
-  static async open(job: ProduceJob, client: Client): Promise<Load> {
+  static async open(job: ProduceJob, client: LoadClient): Promise<Load> {
     const load = new ProduceLoad(job)
     for (const route of job.routes) load.#producers.push(await client.producer(job, route, load))
     for (const route of job.consumers) load.#consumers.push(await client.consumer(job, route, load))

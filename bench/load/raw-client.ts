@@ -4,7 +4,7 @@ import {
   CLIENT_ID,
   REQUEST_TIMEOUT_MS,
   RETRY_BACKOFF_MS,
-  type Client,
+  type LoadClient,
   type RetryingProducer,
 } from './client.ts'
 import type { FailoverJob } from './job.ts'
@@ -12,7 +12,7 @@ import { batchValues, encodeBatch, type PayloadSpec } from './payload.ts'
 import { RawConsumer } from './raw-consumer.ts'
 import { RawProducer } from './raw-producer.ts'
 
-export function createClient(payload: PayloadSpec): Client {
+export function createClient(payload: PayloadSpec): LoadClient {
   const batch = encodeBatch(batchValues(payload), payload.compression, payload.hasKeys)
   return {
     producer: async (job, route, listener) => {

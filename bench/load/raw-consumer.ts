@@ -4,7 +4,7 @@ import { fetchApi } from '../../src/wire/messages/01-fetch.ts'
 import { encodeRequest } from '../../src/wire/request.ts'
 import { CLIENT_ID, FETCH_LIMITS, type ConsumerConnection, type FetchListener } from './client.ts'
 import { FETCH_VERSION, FetchParser, type FetchParserListener } from './fetch-parser.ts'
-import { FIRST_OFFSET, type FetchJob, type ProduceJob, type Route } from './job.ts'
+import { FIRST_OFFSET, type FetchJob, type ProduceJob, type LoadRoute } from './job.ts'
 import { CORRELATION_ID_AT, RawSocket } from './raw-socket.ts'
 
 /** A partition's entry in a request. */
@@ -26,7 +26,7 @@ export class RawConsumer implements ConsumerConnection, FetchParserListener {
   #requests = 0
   #sentMs = 0
 
-  constructor(job: ProduceJob | FetchJob, route: Route, listener: FetchListener) {
+  constructor(job: ProduceJob | FetchJob, route: LoadRoute, listener: FetchListener) {
     const { maxWaitMs, maxBytes, partitionMaxBytes } = FETCH_LIMITS
     const parser = new FetchParser(job.topic, this)
     this.#partitions = route.partitions

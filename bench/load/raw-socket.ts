@@ -12,7 +12,7 @@ import { connectTls } from '../../src/real/tls-client.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { decodeResponse, encodeRequest } from '../../src/wire/request.ts'
 import { CLIENT_ID, REQUEST_TIMEOUT_MS } from './client.ts'
-import type { Route } from './job.ts'
+import type { LoadRoute } from './job.ts'
 
 const SIZE_BYTES = 4
 /** The position of the correlation ID in a request frame. */
@@ -36,7 +36,7 @@ export class RawSocket {
   #onError: (error: unknown) => void
 
   constructor(
-    { host, port }: Route,
+    { host, port }: LoadRoute,
     properties: Properties = PLAINTEXT,
     onData: OnData,
     onError: (error: unknown) => void,

@@ -3,7 +3,7 @@ import type { Distribution } from '../../fixture/launch/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { Consumer } from '../../src/client/index.ts'
-import { rounded, type Figures } from '../support/figures.ts'
+import { rounded, type NamedFigures } from '../support/figures.ts'
 import { peakResidentMib, residentMib } from '../support/process-figures.ts'
 import { showProgress } from '../support/progress.ts'
 import {
@@ -31,7 +31,7 @@ export async function measureOutage(
   kafkette: Distribution,
   size: RecordSize,
   options: OutageOptions,
-): Promise<Figures> {
+): Promise<NamedFigures> {
   await using bench = await MirrorBench.start(kafkette)
   const run = await bench.launch(kafkette, options.tasks)
   const { pid } = run.process

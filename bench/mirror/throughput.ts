@@ -1,7 +1,7 @@
 import type { Distribution } from '../../fixture/launch/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { endOffsets } from '../cluster/bench-topic.ts'
-import { median, rounded, type Figures } from '../support/figures.ts'
+import { median, rounded, type NamedFigures } from '../support/figures.ts'
 import { cpuMs, peakResidentMib } from '../support/process-figures.ts'
 import {
   append,
@@ -38,7 +38,7 @@ interface Speed {
 export async function compareThroughput(
   distributions: readonly Distribution[],
   options: ThroughputOptions,
-): Promise<ReadonlyMap<string, Figures>> {
+): Promise<ReadonlyMap<string, NamedFigures>> {
   await using bench = await MirrorBench.start(distributions[0]!)
   const sides: MirrorMakerRun[] = []
   for (const distribution of distributions) {

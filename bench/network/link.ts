@@ -11,7 +11,7 @@ export interface LinkLimits {
 export const UNLIMITED: LinkLimits = { rttMs: 0, bitsPerSecond: null }
 
 /** One direction of a connection. An empty buffer stands for the end of the stream. */
-export interface Flow {
+export interface LinkFlow {
   readonly queue: { bytes: Buffer; readonly queuedMs: number }[]
   /** That many bytes have left the queue. */
   onSent(count: number): void
@@ -22,11 +22,14 @@ export interface Flow {
  * One direction of a network link. Its flows take turns, as under fair queuing. The schedule is
  * computed from the times at which bytes were queued, so a late `advance` loses no bandwidth.
  */
-export class Link {
+export class NetworkLink {
   arrivedBytes = 0
-  readonly #waiting: Flow[] = []
-  readonly #inTransit: { readonly flow: Flow; readonly bytes: Buffer; readonly dueMs: number }[] =
-    []
+  readonly #waiting: LinkFlow[] = []
+  readonly #inTransit: {
+    readonly flow: LinkFlow
+    readonly bytes: Buffer
+    readonly dueMs: number
+  }[] = []
   #delayMs = 0
   #bytesPerMs = Infinity
   /** When the link has finished sending its current piece. */
@@ -43,7 +46,7 @@ export class Link {
     return Math.min(sendMs, this.#inTransit[0]?.dueMs ?? Infinity)
   }
 
-  send(flow: Flow, bytes: Buffer, nowMs: number): void {
+  send(flow: LinkFlow, bytes: Buffer, nowMs: number): void {
     this.advance(nowMs)
     if (flow.queue.push({ bytes, queuedMs: nowMs }) === 1) this.#waiting.push(flow)
     this.advance(nowMs)

@@ -3,7 +3,7 @@ import { HOST } from '../../fixture/launch/process/properties.ts'
 import { RelayedConnection, RelayPipe, TcpRelay } from '../../src/real/tcp-relay.ts'
 import { CLIENT_ID } from '../load/client.ts'
 import { RequestDelays, type Delay } from './request-delays.ts'
-import { Link, UNLIMITED, type Flow, type LinkLimits } from './link.ts'
+import { NetworkLink, UNLIMITED, type LinkFlow, type LinkLimits } from './link.ts'
 
 /** A sender is paused while more than this waits for the link or for the receiver. */
 const HIGH_WATER_BYTES = 256 * 1024
@@ -23,7 +23,7 @@ export type Traffic = Readonly<Record<LinkName, number>>
 export const NO_LIMITS: NetworkLimits = { client: UNLIMITED, broker: UNLIMITED }
 
 /** For requests and for responses. */
-type Duplex = readonly [Link, Link]
+type Duplex = readonly [NetworkLink, NetworkLink]
 
 /**
  * Stands in front of brokers. All connections of the measured clients share one link. Any other
@@ -31,15 +31,15 @@ type Duplex = readonly [Link, Link]
  */
 export class ShapingProxy {
   delay: Delay | undefined
-  readonly #clientLink: Duplex = [new Link(), new Link()]
-  readonly #links: Record<LinkName, Link[]> = { client: [...this.#clientLink], broker: [] }
+  readonly #clientLink: Duplex = [new NetworkLink(), new NetworkLink()]
+  readonly #links: Record<LinkName, NetworkLink[]> = { client: [...this.#clientLink], broker: [] }
   #timer: NodeJS.Timeout | undefined
   #timerMs = Infinity
   #isPolling = false
 
   /** Returns the port that leads to `port`. `clientIds` is a pattern for the measured clients. */
   listen(port: number, clientIds = `^${CLIENT_ID}$`): Promise<number> {
-    const brokerLink: Duplex = [new Link(), new Link()]
+    const brokerLink: Duplex = [new NetworkLink(), new NetworkLink()]
     this.#links.broker.push(...brokerLink)
 
     const pattern = new RegExp(clientIds)
@@ -104,14 +104,20 @@ export class ShapingProxy {
 }
 
 /** Sends one direction of a connection over a shared link. */
-class ShapedPipe extends RelayPipe implements Flow {
-  readonly queue: Flow['queue'] = []
-  readonly #link: Link
+class ShapedPipe extends RelayPipe implements LinkFlow {
+  readonly queue: LinkFlow['queue'] = []
+  readonly #link: NetworkLink
   readonly #proxy: ShapingProxy
   readonly #delays: RequestDelays | null
   #queuedBytes = 0
 
-  constructor(source: Socket, target: Socket, link: Link, proxy: ShapingProxy, mayDelay = false) {
+  constructor(
+    source: Socket,
+    target: Socket,
+    link: NetworkLink,
+    proxy: ShapingProxy,
+    mayDelay = false,
+  ) {
     super(source, target)
     this.#link = link
     this.#proxy = proxy

@@ -1,7 +1,7 @@
 import { formatNumber, metricTitle } from './metrics.ts'
-import type { Comparison, FigureChange, Section } from './report.ts'
+import type { BaselineComparison, FigureChange, ReportSection } from './report.ts'
 
-export function baselineSection(comparison: Comparison): Section {
+export function baselineSection(comparison: BaselineComparison): ReportSection {
   const { files, figures, notes } = comparison
   return {
     title: 'Comparison with the baseline',
@@ -19,7 +19,11 @@ export function baselineSection(comparison: Comparison): Section {
   }
 }
 
-export function describeVerdict({ verdict, figures, sensitivityPercent }: Comparison): string {
+export function describeVerdict({
+  verdict,
+  figures,
+  sensitivityPercent,
+}: BaselineComparison): string {
   const list = (some: readonly FigureChange[]): string =>
     some.map((each) => `${nameOf(each)} ${formatPercent(each.changePercent)}`.trim()).join('; ')
   if (verdict === 'regression') {

@@ -1,6 +1,6 @@
 import { reportCharts } from './charts.ts'
 import { element, escapeMarkup } from '../../src/base/markup.ts'
-import type { Report, Section, ServiceResult } from './report.ts'
+import type { Report, ReportSection, ServiceResult } from './report.ts'
 import { headingLines, sections } from './sections.ts'
 import { answerLines, serviceChart } from './service-report.ts'
 
@@ -59,7 +59,7 @@ function chartsMarkup(report: Report): readonly string[] {
   return [textElement('h2', 'Charts'), element('div', { class: 'charts' }, charts.join('\n'))]
 }
 
-function sectionMarkup({ title, description, head, rows, notes }: Section): string {
+function sectionMarkup({ title, description, head, rows, notes }: ReportSection): string {
   const row = (tag: string, cells: readonly string[]): string =>
     element('tr', {}, ...cells.map((cell) => textElement(tag, cell)))
   const table = element('table', {}, row('th', head), ...rows.map((cells) => row('td', cells)))

@@ -46,7 +46,7 @@ export type MetricName = keyof typeof METRICS
 export const METRIC_NAMES = Object.keys(METRICS) as readonly MetricName[]
 
 /** A figure that applies but is unavailable is NaN, which JSON turns into null. */
-export type Figures = Readonly<Partial<Record<MetricName, number>>>
+export type MetricFigures = Readonly<Partial<Record<MetricName, number>>>
 
 /** The metrics of progress lines, summaries and charts. */
 export const KEY_METRICS: readonly MetricName[] = [
@@ -64,7 +64,7 @@ export const KEY_METRICS: readonly MetricName[] = [
 export function latencyFigures(
   prefix: 'latency' | 'endToEnd',
   percentiles: Percentiles | null,
-): Figures {
+): MetricFigures {
   if (percentiles === null) return {}
   return {
     [`${prefix}P50Ms`]: percentiles.p50,
@@ -79,7 +79,7 @@ export function metricTitle(name: MetricName): string {
   return `${METRICS[name].label} (${METRICS[name].unit})`
 }
 
-export function describeFigures(figures: Figures): string {
+export function describeFigures(figures: MetricFigures): string {
   return KEY_METRICS.filter((name) => Number.isFinite(figures[name]))
     .map((name) => `${METRICS[name].label} ${formatNumber(figures[name]!)} ${METRICS[name].unit}`)
     .join(', ')

@@ -1,6 +1,6 @@
 // The result of a benchmark. This is the format of `--json`; the tables and charts derive from it.
 import type { Limit, Wait } from '../../failures/causes/index.ts'
-import { METRIC_NAMES, METRICS, type Figures, type MetricName } from './metrics.ts'
+import { METRIC_NAMES, METRICS, type MetricFigures, type MetricName } from './metrics.ts'
 
 export interface Report {
   readonly format: 1
@@ -23,7 +23,7 @@ export interface Report {
     readonly maxWarmUpMs?: number
   }
   readonly cases: readonly CaseResult[]
-  readonly baseline?: Comparison
+  readonly baseline?: BaselineComparison
   readonly service?: ServiceResult
 }
 
@@ -36,11 +36,11 @@ export interface ServiceResult {
   /** The longest time between two reads of a sink. */
   readonly sinkIntervalMs: number | null
   /** Null on an existing cluster. */
-  readonly limit: Diagnosis | null
+  readonly limit: ServiceDiagnosis | null
 }
 
 /** A share is a part of the service's time, from 0 to 1. */
-export interface Diagnosis extends Limit {
+export interface ServiceDiagnosis extends Limit {
   readonly experiments: readonly Experiment[]
   /** The rate with the input spread evenly, if it was uneven. */
   readonly spreadRecordsPerSecond: number | null
@@ -55,7 +55,7 @@ export interface Experiment extends Wait {
   readonly recordsPerSecond: number
 }
 
-export interface Comparison {
+export interface BaselineComparison {
   readonly files: readonly string[]
   /** A change of up to this much is never a regression. */
   readonly tolerancePercent: number
@@ -78,7 +78,7 @@ export interface FigureChange {
   /** With `worstPercent`, the confidence bounds of the change. */
   readonly bestPercent: number
   readonly worstPercent: number
-  readonly verdict: Comparison['verdict']
+  readonly verdict: BaselineComparison['verdict']
 }
 
 export interface CaseResult {
@@ -91,12 +91,12 @@ export interface CaseResult {
   readonly links?: readonly LinkCheck[]
   /** For a service: why a backlog's rate is a lower bound, or a fixed rate's latency an upper bound. */
   readonly boundReason?: string
-  readonly sides: readonly (Side & { readonly summary: Summary })[]
+  readonly sides: readonly (BenchSide & { readonly summary: MetricSummary })[]
   /** Per pair of runs, oriented so that above 1 favours the first side. Null with one side. */
-  readonly ratios: Summary | null
+  readonly ratios: MetricSummary | null
   /** `shares` has each side's throughput as a fraction of the loop's, per round of runs. */
-  readonly bareLoop?: Side & {
-    readonly summary: Summary
+  readonly bareLoop?: BenchSide & {
+    readonly summary: MetricSummary
     readonly shares: readonly (Spread | null)[]
   }
 }
@@ -110,11 +110,11 @@ export interface LinkCheck {
   readonly measuredBitsPerSecond: number | null
 }
 
-export interface Side {
+export interface BenchSide {
   readonly name: string
   /** Null if there was none, or if an earlier case's warm-up applies. */
   readonly warmUp: WarmUp | null
-  readonly runs: readonly Run[]
+  readonly runs: readonly BenchRun[]
 }
 
 export interface WarmUp {
@@ -124,8 +124,8 @@ export interface WarmUp {
   readonly mbPerSecond: readonly number[]
 }
 
-export interface Run {
-  readonly figures: Figures
+export interface BenchRun {
+  readonly figures: MetricFigures
   readonly details?: Readonly<Record<string, number>>
   readonly verification?: Verification
 }
@@ -145,10 +145,10 @@ export interface Spread {
 }
 
 /** Null stands for a metric that is unavailable. */
-export type Summary = Readonly<Partial<Record<MetricName, Spread | null>>>
+export type MetricSummary = Readonly<Partial<Record<MetricName, Spread | null>>>
 
 /** A table with its text, as the terminal and the page show it. */
-export interface Section {
+export interface ReportSection {
   readonly title: string
   readonly description: string
   readonly head: readonly string[]
@@ -158,8 +158,8 @@ export interface Section {
 
 export function caseResult(
   heading: Omit<CaseResult, 'sides' | 'ratios'>,
-  sides: readonly Side[],
-  bareLoop?: Side,
+  sides: readonly BenchSide[],
+  bareLoop?: BenchSide,
 ): CaseResult {
   const [first, second] = sides
   const pairs = second?.runs.map((run, index) => ratiosOf(first!.runs[index]!.figures, run.figures))
@@ -181,11 +181,11 @@ export function sweepGroups(
   return Map.groupBy(swept, ({ group = '' }) => group)
 }
 
-function withSummary(side: Side): CaseResult['sides'][number] {
+function withSummary(side: BenchSide): CaseResult['sides'][number] {
   return { ...side, summary: summarize(side.runs.map(({ figures }) => figures)) }
 }
 
-function shareOf({ runs }: Side, limit: Side): Spread | null {
+function shareOf({ runs }: BenchSide, limit: BenchSide): Spread | null {
   return spreadOf(
     runs.map(
       ({ figures }, index) => figures.mbPerSecond! / limit.runs[index]!.figures.mbPerSecond!,
@@ -193,7 +193,7 @@ function shareOf({ runs }: Side, limit: Side): Spread | null {
   )
 }
 
-function ratiosOf(ours: Figures, theirs: Figures): Figures {
+function ratiosOf(ours: MetricFigures, theirs: MetricFigures): MetricFigures {
   const entries = METRIC_NAMES.flatMap((name) => {
     const [a, b, { better }] = [ours[name], theirs[name], METRICS[name]]
     if (a === undefined || b === undefined || better === null) return []
@@ -202,7 +202,7 @@ function ratiosOf(ours: Figures, theirs: Figures): Figures {
   return Object.fromEntries(entries)
 }
 
-function summarize(runs: readonly Figures[]): Summary {
+function summarize(runs: readonly MetricFigures[]): MetricSummary {
   const names = METRIC_NAMES.filter((name) => runs.some((run) => run[name] !== undefined))
   return Object.fromEntries(names.map((name) => [name, spreadOf(runs.map((run) => run[name]!))]))
 }

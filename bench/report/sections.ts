@@ -2,7 +2,13 @@
 import { formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
 import { baselineSection } from './baseline-section.ts'
 import { formatNumber, KEY_METRICS, METRIC_NAMES, METRICS, metricTitle } from './metrics.ts'
-import { sweepGroups, type CaseResult, type Report, type Section, type Side } from './report.ts'
+import {
+  sweepGroups,
+  type CaseResult,
+  type Report,
+  type ReportSection,
+  type BenchSide,
+} from './report.ts'
 import { describeLink, describeSettings, formatSpread } from './section-text.ts'
 import { serviceSections } from './service-report.ts'
 
@@ -37,7 +43,7 @@ export function headingLines({ environment, settings, cases }: Report): readonly
 }
 
 /** `details` has a section per case. `overview` has the tables that compare several cases. */
-export function sections(report: Report): Record<'details' | 'overview', readonly Section[]> {
+export function sections(report: Report): Record<'details' | 'overview', readonly ReportSection[]> {
   const { cases, baseline, service } = report
   const verdict = baseline === undefined ? [] : [baselineSection(baseline)]
   if (service !== undefined) {
@@ -50,7 +56,7 @@ export function sections(report: Report): Record<'details' | 'overview', readonl
   return { details, overview: [summarySection(cases), ...sweeps, ...verdict] }
 }
 
-function caseSection(result: CaseResult): Section {
+function caseSection(result: CaseResult): ReportSection {
   const { name, settings, ratios, bareLoop } = result
   const sides = bareLoop === undefined ? result.sides : [...result.sides, bareLoop]
   const metrics = METRIC_NAMES.filter((metric) => metric in sides[0]!.summary)
@@ -79,7 +85,7 @@ function caseSection(result: CaseResult): Section {
 }
 
 /** The first metric in full. The others are ratios if there are two sides. */
-function summarySection(cases: readonly CaseResult[]): Section {
+function summarySection(cases: readonly CaseResult[]): ReportSection {
   const { sides, ratios } = cases[0]!
   const metrics = KEY_METRICS.filter((name) => cases.some((each) => each.sides[0]!.summary[name]))
   const first = metrics[0]!
@@ -110,7 +116,7 @@ function summarySection(cases: readonly CaseResult[]): Section {
 }
 
 /** A row for each case and side of a sweep. */
-function sweepSection(group: string, cases: readonly CaseResult[]): Section {
+function sweepSection(group: string, cases: readonly CaseResult[]): ReportSection {
   const { sweeps = [], sides } = cases[0]!
   const metrics = SWEEP_METRICS.filter((name) => cases.some((each) => each.sides[0]!.summary[name]))
   const rows = sides.flatMap(({ name }, index) =>
@@ -145,7 +151,7 @@ function describeCompression({ settings, sides }: CaseResult): readonly string[]
   return [`${settings['compression']} does not shrink these batches; try ${advice}`]
 }
 
-function describeChecks({ warmUp, runs }: Side): readonly string[] {
+function describeChecks({ warmUp, runs }: BenchSide): readonly string[] {
   const notes: string[] = []
   if (warmUp !== null) {
     const outcome = warmUp.isPlateau ? 'reached a plateau' : 'did not reach a plateau'

@@ -1,6 +1,13 @@
 // The parts of a report that only the benchmark of a service has.
 import { formatNumber, METRICS, metricTitle, type MetricName } from './metrics.ts'
-import type { CaseResult, Diagnosis, Report, Section, ServiceResult, Spread } from './report.ts'
+import type {
+  CaseResult,
+  ServiceDiagnosis,
+  Report,
+  ReportSection,
+  ServiceResult,
+  Spread,
+} from './report.ts'
 import { describeLink, describeSettings, formatSpread } from './section-text.ts'
 import { barChart, curveChart } from './svg-charts.ts'
 
@@ -33,7 +40,10 @@ export function answerLines({
   ]
 }
 
-export function serviceSections({ cases }: Report, service: ServiceResult): readonly Section[] {
+export function serviceSections(
+  { cases }: Report,
+  service: ServiceResult,
+): readonly ReportSection[] {
   const backlogs = cases.filter(isBacklog)
   const paced = cases.filter((each) => !isBacklog(each))
   const { settings, links = [] } = backlogs.at(-1)!
@@ -107,7 +117,7 @@ function tableOf(
   title: string,
   cases: readonly CaseResult[],
   metrics: readonly MetricName[],
-): Pick<Section, 'title' | 'head' | 'rows'> {
+): Pick<ReportSection, 'title' | 'head' | 'rows'> {
   return {
     title,
     head: ['', ...metrics.map((name) => `${METRICS[name].label}\n(${METRICS[name].unit})`)],
@@ -119,7 +129,7 @@ function tableOf(
 }
 
 function listChanges(
-  limit: Diagnosis,
+  limit: ServiceDiagnosis,
 ): readonly { readonly label: string; readonly rate: number }[] {
   const { experiments, spreadRecordsPerSecond: spread } = limit
   return [
@@ -131,7 +141,10 @@ function listChanges(
   ]
 }
 
-function evidenceSection({ recordsPerSecond }: ServiceResult, limit: Diagnosis): Section {
+function evidenceSection(
+  { recordsPerSecond }: ServiceResult,
+  limit: ServiceDiagnosis,
+): ReportSection {
   const percent = (share: number): string => `${Math.round(100 * share)}%`
   const changes = listChanges(limit).map(({ label, rate }, index) => {
     const experiment = limit.experiments[index]

@@ -3,7 +3,7 @@
 import { OWN_CLIENT_ID, withOwnApis } from '../../fixture/internal.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { headerTexts } from '../../failures/history/records/record-text.ts'
-import type { DrivenRun, Target } from '../../scenarios/chaos/internal.ts'
+import type { DrivenRun, OutputTarget } from '../../scenarios/chaos/internal.ts'
 import type { Item } from '../../scenarios/chaos/record-id.ts'
 import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import { Consumer } from '../../src/client/index.ts'
@@ -45,7 +45,7 @@ export class Arrivals implements AsyncDisposable {
   /** The longest time between two reads of a sink. */
   resolutionMs = 0
   readonly #run: DrivenRun
-  readonly #byTarget: ReadonlyMap<Target, Map<string, Outputs>>
+  readonly #byTarget: ReadonlyMap<OutputTarget, Map<string, Outputs>>
   readonly #followers: Promise<void>[] = []
   #inputs = 0
   #inputsWithOutputs = 0
@@ -93,14 +93,14 @@ export class Arrivals implements AsyncDisposable {
     await Promise.all(this.#followers)
   }
 
-  #outputsOf(target: Target, id: string): Outputs {
+  #outputsOf(target: OutputTarget, id: string): Outputs {
     const create = (): Outputs => {
       return { count: 0, lastMs: 0, isDeadLetter: false, wanted: Infinity, input: null }
     }
     return getOrInsert(this.#byTarget.get(target)!, id, create)
   }
 
-  #add(target: Target, item: Item, atMs: number): void {
+  #add(target: OutputTarget, item: Item, atMs: number): void {
     for (const id of target.outputIds(item)) {
       const outputs = this.#outputsOf(target, id)
       outputs.count += 1
@@ -178,7 +178,7 @@ export class Arrivals implements AsyncDisposable {
   }
 
   /** A sink lists all of its rows, in any order, so only an ID's further rows are new. */
-  async #followSink(target: Target): Promise<void> {
+  async #followSink(target: OutputTarget): Promise<void> {
     const { session, flow } = this.#run
     let known = new Map<string, number>()
 

@@ -9,11 +9,11 @@ import {
 import { commandOf, connectorAppOf, needsBaseline } from '../../scenarios/chaos/scenario-fields.ts'
 import { present } from '../../src/base/assert.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
-import type { Session } from '../cluster/session.ts'
+import type { BenchSession } from '../cluster/session.ts'
 import { UNLIMITED, type LinkLimits } from '../network/link.ts'
 import { Network } from '../network/network.ts'
-import { formatNumber, latencyFigures, type Figures } from '../report/metrics.ts'
-import { caseResult, type CaseResult, type Report, type Run } from '../report/report.ts'
+import { formatNumber, latencyFigures, type MetricFigures } from '../report/metrics.ts'
+import { caseResult, type CaseResult, type Report, type BenchRun } from '../report/report.ts'
 import type { Drain, Paced } from './service-load.ts'
 import {
   measureService,
@@ -43,7 +43,7 @@ export interface ServiceOptions extends Omit<RunHooks, 'signal'> {
 type Heading = Pick<CaseResult, 'name' | 'settings'>
 
 export async function runServiceBenchmark(
-  session: Session,
+  session: BenchSession,
   options: ServiceOptions,
 ): Promise<Report> {
   const { scenario, instances, link } = options
@@ -108,7 +108,7 @@ export async function runServiceBenchmark(
 function createEnvironment(
   scenario: Scenario,
   runs: ServiceRuns,
-  { options: { bootstrapServer = '', security } }: Session,
+  { options: { bootstrapServer = '', security } }: BenchSession,
   { partitions }: ServiceOptions,
   network: Network | null,
 ): RunEnvironment {
@@ -175,12 +175,16 @@ function drainResult(
   return resultOf(heading, runs, lowerBound)
 }
 
-function resultOf(heading: Heading, runs: readonly Run[], boundReason: string | null): CaseResult {
+function resultOf(
+  heading: Heading,
+  runs: readonly BenchRun[],
+  boundReason: string | null,
+): CaseResult {
   const result = caseResult(heading, [{ name: SIDE, warmUp: null, runs }])
   return boundReason === null ? result : { ...result, boundReason }
 }
 
-function toRun(window: Drain | Paced, more: Figures): Run {
+function toRun(window: Drain | Paced, more: MetricFigures): BenchRun {
   const { records, elapsedMs, recordsPerSecond, usage, ownCpuMs } = window
   const figures = {
     recordsPerSecond,

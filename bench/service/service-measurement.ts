@@ -6,7 +6,7 @@ import type { Network } from '../network/network.ts'
 import type { Delay } from '../network/request-delays.ts'
 import type { NetworkLimits } from '../network/shaping-proxy.ts'
 import { formatNumber } from '../report/metrics.ts'
-import { spreadOf, type Diagnosis, type Experiment } from '../report/report.ts'
+import { spreadOf, type ServiceDiagnosis, type Experiment } from '../report/report.ts'
 import { Arrivals } from './arrivals.ts'
 import { conclude, delayOf, listSuspects, type Suspect } from './experiments.ts'
 import { RequestTally } from './request-tally.ts'
@@ -71,7 +71,7 @@ export interface Measurement {
   readonly lowerBound: string | null
   /** By load. */
   readonly paced: readonly PacedRuns[]
-  readonly diagnosis: Diagnosis | null
+  readonly diagnosis: ServiceDiagnosis | null
   /** The longest time between two reads of a sink, or 0. */
   readonly resolutionMs: number
 }
@@ -234,7 +234,7 @@ class Steps {
     drains: readonly Drain[],
     size: number,
     ownLimit: string | null,
-  ): Promise<Diagnosis> {
+  ): Promise<ServiceDiagnosis> {
     const { usesTls } = this.#options
     const rate = medianOf(drains, (drain) => drain.recordsPerSecond)
     const suspects = ownLimit === null ? listSuspects(drains) : []

@@ -8,7 +8,7 @@ import {
   runApp,
   SetupError,
   type AppRunOptions,
-  type Baseline,
+  type LearnedBaseline,
   type RunOutcome,
   type RunResult,
   type Scenario,
@@ -32,7 +32,7 @@ export class ServiceRuns {
   readonly #scenario: Scenario
   readonly #hooks: RunHooks
   readonly #earlierIds: number[] = []
-  #baseline: Baseline | undefined
+  #baseline: LearnedBaseline | undefined
 
   /** Throws `ConfigError` for a scenario whose inputs cannot be followed. */
   constructor(scenario: Scenario, hooks: RunHooks) {

@@ -11,12 +11,12 @@ const BUILT_STREAMS = new URL('../platform/streams/index.js', BUILT_MAIN)
 const STREAMS_JARS =
   /^(kafka-clients|kafka-streams-\d|rocksdbjni|jackson-(core|databind|annotations)|slf4j-|lz4|snappy|zstd)/
 
-export interface Application {
+export interface StreamsApplication {
   readonly name: string
   readonly command: Command
 }
 
-export async function compileKafkette(directory: string): Promise<Application> {
+export async function compileKafkette(directory: string): Promise<StreamsApplication> {
   const file = join(directory, 'application.mjs')
   await build({
     input: join(import.meta.dirname, 'application-process.ts'),
@@ -28,7 +28,10 @@ export async function compileKafkette(directory: string): Promise<Application> {
   return { name: 'Kafkette', command: [process.execPath, file] }
 }
 
-export async function compileJava(kafka: ApacheKafka, directory: string): Promise<Application> {
+export async function compileJava(
+  kafka: ApacheKafka,
+  directory: string,
+): Promise<StreamsApplication> {
   const jars = readdirSync(kafka.jars).filter((jar) => STREAMS_JARS.test(jar))
   const classPath = [directory, ...jars.map((jar) => join(kafka.jars, jar))].join(delimiter)
   const javac = [kafka.java, '--module', 'jdk.compiler/com.sun.tools.javac.Main'] as const

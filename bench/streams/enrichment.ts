@@ -1,24 +1,24 @@
-import type { Figures } from '../support/figures.ts'
+import type { NamedFigures } from '../support/figures.ts'
 import { peakResidentMib } from '../support/process-figures.ts'
 import { showProgress } from '../support/progress.ts'
-import type { Application } from './applications.ts'
+import type { StreamsApplication } from './applications.ts'
 import type { StreamsBench } from './streams-bench.ts'
 import { enrichment } from './workloads.ts'
 
 /** Times a new process with a 512 MiB heap until it has committed a backlog of `records`. */
 export async function measureEnrichment(
   bench: StreamsBench,
-  kafkette: Application,
+  kafkette: StreamsApplication,
   records: number,
-): Promise<ReadonlyMap<string, Figures>> {
+): Promise<ReadonlyMap<string, NamedFigures>> {
   const source = await bench.createSource(enrichment())
   await bench.append(source, records)
   const [node, ...args] = kafkette.command
-  const application: Application = {
+  const application: StreamsApplication = {
     ...kafkette,
     command: [node, '--max-old-space-size=512', ...args],
   }
-  const figures = new Map<string, Figures>()
+  const figures = new Map<string, NamedFigures>()
   for (const guarantee of ['at_least_once', 'exactly_once_v2']) {
     showProgress(`Enrichment: ${guarantee}`)
     const instance = await bench.createInstance(application, source)

@@ -1,9 +1,9 @@
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { POLLING } from '../mirror/mirror-bench.ts'
-import { median, rounded, type Figures } from '../support/figures.ts'
+import { median, rounded, type NamedFigures } from '../support/figures.ts'
 import { showProgress } from '../support/progress.ts'
-import type { Application } from './applications.ts'
+import type { StreamsApplication } from './applications.ts'
 import type { Source, StreamsBench } from './streams-bench.ts'
 import { wordCount, WORDS_PER_LINE } from './workloads.ts'
 
@@ -22,9 +22,9 @@ const VARIANTS: Readonly<Record<string, Properties>> = {
 /** Launches new word count applications in turn. The first start may have no code cache. */
 export async function firstResultTimes(
   bench: StreamsBench,
-  applications: readonly Application[],
+  applications: readonly StreamsApplication[],
   starts: number,
-): Promise<ReadonlyMap<string, Figures>> {
+): Promise<ReadonlyMap<string, NamedFigures>> {
   const source = await bench.createSource(wordCount())
   await bench.append(source, WORDS_PER_LINE)
   const columns: Record<string, number>[] = []
@@ -54,7 +54,7 @@ export async function firstResultTimes(
 /** From the launch of the process until a waiting consumer receives the first count. */
 async function firstResultMs(
   bench: StreamsBench,
-  application: Application,
+  application: StreamsApplication,
   source: Source,
   properties: Properties,
 ): Promise<number> {

@@ -1,8 +1,8 @@
 import { POLLING } from '../mirror/mirror-bench.ts'
-import { rounded, type Figures } from '../support/figures.ts'
+import { rounded, type NamedFigures } from '../support/figures.ts'
 import { anonymousResidentMib } from '../support/process-figures.ts'
 import { showProgress } from '../support/progress.ts'
-import type { Application } from './applications.ts'
+import type { StreamsApplication } from './applications.ts'
 import type { StreamsBench } from './streams-bench.ts'
 import { wordCount } from './workloads.ts'
 
@@ -14,16 +14,16 @@ const SCATTER = 0x9e3779b1
 /** Counts distinct words on LMDB, and reads the memory after a tenth of `keys` and after all. */
 export async function measureHeap(
   bench: StreamsBench,
-  kafkette: Application,
+  kafkette: StreamsApplication,
   keys: number,
-): Promise<ReadonlyMap<string, Figures>> {
+): Promise<ReadonlyMap<string, NamedFigures>> {
   let words = 0
   const source = await bench.createSource(wordCount(() => Math.imul((words += 1), SCATTER) >>> 0))
   const [node, ...args] = kafkette.command
-  const application: Application = { ...kafkette, command: [node, '--expose-gc', ...args] }
+  const application: StreamsApplication = { ...kafkette, command: [node, '--expose-gc', ...args] }
   const instance = await bench.createInstance(application, source)
   await using process = bench.launch(application, instance, keys / STEPS, {})
-  const figures = new Map<string, Figures>()
+  const figures = new Map<string, NamedFigures>()
   for (const total of [keys / STEPS, keys]) {
     showProgress(`Heap: ${total} keys`)
     await bench.append(source, total - words)

@@ -9,7 +9,7 @@ import { createClient, type Admin, type Client, type Consumer } from '../../src/
 import { endOffsets } from '../cluster/bench-topic.ts'
 import { POLLING } from '../mirror/mirror-bench.ts'
 import { createServer } from '../support/measured-server.ts'
-import type { Application } from './applications.ts'
+import type { StreamsApplication } from './applications.ts'
 import type { Workload } from './workloads.ts'
 
 const PARTITIONS = 4
@@ -60,14 +60,14 @@ export class StreamsBench implements AsyncDisposable {
     return { topic: await this.#createTopic('input'), workload }
   }
 
-  async createInstance({ name }: Application, source: Source): Promise<Instance> {
+  async createInstance({ name }: StreamsApplication, source: Source): Promise<Instance> {
     const output = await this.#createTopic('output')
     return { name, id: `app-${this.#names}`, source, output }
   }
 
   /** The application requests a commit each time it has made `updatesPerRun` more updates. */
   launch(
-    { name, command }: Application,
+    { name, command }: StreamsApplication,
     { id, source, output }: Instance,
     updatesPerRun: number,
     properties: Properties,

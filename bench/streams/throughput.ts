@@ -1,7 +1,7 @@
 import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
-import { median, rounded, type Figures } from '../support/figures.ts'
+import { median, rounded, type NamedFigures } from '../support/figures.ts'
 import { cpuMs, peakResidentMib } from '../support/process-figures.ts'
-import type { Application } from './applications.ts'
+import type { StreamsApplication } from './applications.ts'
 import type { Instance, StreamsBench } from './streams-bench.ts'
 import type { Workload } from './workloads.ts'
 
@@ -33,10 +33,10 @@ interface Side {
 /** In each pair, both applications process the same backlog. Only one of them runs at a time. */
 export async function compareThroughput(
   bench: StreamsBench,
-  applications: readonly Application[],
+  applications: readonly StreamsApplication[],
   workload: Workload,
   { records, warmUp, pairs }: ThroughputOptions,
-): Promise<ReadonlyMap<string, Figures>> {
+): Promise<ReadonlyMap<string, NamedFigures>> {
   const source = await bench.createSource(workload)
   const sides: Side[] = []
   for (let pair = 1; pair <= warmUp + pairs; pair += 1) {
@@ -56,7 +56,7 @@ export async function compareThroughput(
     const rates = sides.map((side) => `${side.instance.name} ${Math.round(side.rates.at(-1)!)}/s`)
     process.stderr.write(`${workload.topology}, ${label}: ${rates.join(', ')}\n`)
   }
-  const figures = new Map<string, Figures>()
+  const figures = new Map<string, NamedFigures>()
   const speed = `${workload.topology}, records per second`
   for (const { instance, process, rates, cpuMicros } of sides) {
     const peakMib = peakResidentMib(process.pid)

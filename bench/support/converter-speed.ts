@@ -4,7 +4,7 @@ import { jsonConverterPlugin } from '../../connect/converters/json-converter.ts'
 import * as data from '../../connect/plugin-api.ts'
 import { registryConverterPlugins } from '../../connectors/converters/converter-plugins.ts'
 import { startCluster } from '../../fixture/index.ts'
-import { median, rounded, type Figures } from './figures.ts'
+import { median, rounded, type NamedFigures } from './figures.ts'
 
 const ROUNDS = 9
 const ROUND_MS = 150
@@ -41,7 +41,7 @@ function order(index: number): data.Struct {
 }
 
 /** Returns thousands of records per second, as medians of rounds in which the converters take turns. */
-export async function compareConverters(): Promise<Record<string, Figures>> {
+export async function compareConverters(): Promise<Record<string, NamedFigures>> {
   await using k = await startCluster({ registry: true, keepAlive: true })
   const [avro] = registryConverterPlugins
   const converters = {

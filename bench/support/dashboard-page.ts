@@ -3,7 +3,7 @@ import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { Producer } from '../../src/client/index.ts'
 import { until } from '../../src/real/until.ts'
-import { median, rounded, type Figures } from './figures.ts'
+import { median, rounded, type NamedFigures } from './figures.ts'
 import type { Contender } from './paired-starts.ts'
 import { showProgress } from './progress.ts'
 
@@ -44,8 +44,8 @@ type ViewName = keyof typeof VIEWS
 export async function measurePage(
   browser: Browser,
   rounds: number,
-): Promise<Record<string, Figures>> {
-  const table: Record<string, Figures> = {}
+): Promise<Record<string, NamedFigures>> {
+  const table: Record<string, NamedFigures> = {}
   for (const partitions of [24, 1000]) {
     await using k = await startCluster({
       brokers: 3,

@@ -11,7 +11,7 @@ import { parseProtobufSchema } from '../../platform/registry/formats/protobuf/in
 import type { ParsedSchema } from '../../platform/registry/formats/schema-format.ts'
 import { Producer } from '../../src/client/index.ts'
 import { sleep } from '../../src/real/system-timers.ts'
-import { median, rounded, type Figures } from './figures.ts'
+import { median, rounded, type NamedFigures } from './figures.ts'
 import { anonymousResidentMib, cpuMs } from './process-figures.ts'
 
 const RECORDS = 1_000_000
@@ -56,8 +56,8 @@ type Encode = (order: object) => Buffer
 export async function measureSearch(
   main: string,
   rounds: number,
-): Promise<ReadonlyMap<string, Figures>> {
-  const figures = new Map<string, Figures>()
+): Promise<ReadonlyMap<string, NamedFigures>> {
+  const figures = new Map<string, NamedFigures>()
   for (const { name, compression, schema } of CASES) {
     const args = [main, 'start', '--json', '--port', '0', '--dashboard', '--registry']
     const server = new LaunchedProcess([process.execPath, ...args], { name: 'kafkette start' })
@@ -127,7 +127,7 @@ async function measure(
   pid: number,
   producer: Producer,
   rounds: number,
-): Promise<Figures> {
+): Promise<NamedFigures> {
   const idle = await probe(producer, pid, () => sleep(IDLE_MS))
 
   const timesMs: number[] = []
@@ -150,7 +150,11 @@ async function measure(
 }
 
 /** Times single acks=all writes to another topic during `work`, and samples the server's memory. */
-async function probe(producer: Producer, pid: number, work: () => Promise<void>): Promise<Figures> {
+async function probe(
+  producer: Producer,
+  pid: number,
+  work: () => Promise<void>,
+): Promise<NamedFigures> {
   const latenciesMs: number[] = []
   const done = new AbortController()
   let peakMib = 0

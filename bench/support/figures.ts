@@ -1,5 +1,5 @@
 /** Keyed by the name and unit of the measurement. */
-export type Figures = Readonly<Record<string, number>>
+export type NamedFigures = Readonly<Record<string, number>>
 
 export function rounded(value: number): number {
   return Math.round(value * 100) / 100
@@ -10,7 +10,7 @@ export function median(values: readonly number[]): number {
 }
 
 /** Prints one row per measurement and one column per contender. */
-export function printFigures(byContender: ReadonlyMap<string, Figures>): void {
+export function printFigures(byContender: ReadonlyMap<string, NamedFigures>): void {
   const rows: Record<string, Record<string, number>> = {}
   for (const [name, figures] of byContender) {
     for (const [what, value] of Object.entries(figures)) (rows[what] ??= {})[name] = value

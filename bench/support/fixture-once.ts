@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Kafkette from '../../fixture/index.ts'
 import { memoryMiB } from './settled-memory.ts'
-import type { Figures } from './figures.ts'
+import type { NamedFigures } from './figures.ts'
 
 /** Elapsed and CPU time. */
 export interface Cost {
@@ -25,7 +25,9 @@ const AT_ONCE = 20
 const IN_TURN = 100
 const WARM_UP = 20
 
-const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[] | Figures>>> = {
+const TASKS: Readonly<
+  Record<string, (repeats: number) => Promise<readonly Cost[] | NamedFigures>>
+> = {
   bare: async () => ({ memoryMiB: await memoryMiB() }),
 
   /** Imports the package, starts three brokers, and writes and reads one replicated record. */

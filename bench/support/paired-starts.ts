@@ -9,7 +9,7 @@ import { PROMPT_DELETION } from '../cluster/session.ts'
 import { Generator } from '../load/generator.ts'
 import type { PayloadSpec } from '../load/payload.ts'
 import { BUILT_MAIN } from './contenders.ts'
-import { median, rounded, type Figures } from './figures.ts'
+import { median, rounded, type NamedFigures } from './figures.ts'
 import { cpuMs } from './process-figures.ts'
 
 const RUN_MS = 1500
@@ -65,9 +65,9 @@ export async function comparePairs(
   sides: Readonly<Record<Side, Contender>>,
   pairs: number,
   method: Method,
-): Promise<Record<string, Figures>> {
+): Promise<Record<string, NamedFigures>> {
   await using generator = new Generator(new AbortController().signal)
-  const table: Record<string, Figures> = {}
+  const table: Record<string, NamedFigures> = {}
   for (const [name, load] of Object.entries(CASES)) {
     if (load.partitions !== (method.partitions ?? load.partitions)) continue
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Browser, CDPSession, Page } from 'playwright-core'
-import { median, rounded, type Figures } from './figures.ts'
+import { median, rounded, type NamedFigures } from './figures.ts'
 import { showProgress } from './progress.ts'
 
 const VIEWPORT = { width: 1366, height: 768 }
@@ -8,7 +8,7 @@ const WARM_UP_MS = 3000
 const MEMORY_SAMPLES = 10
 const MIB = 2 ** 20
 
-type Table = Record<string, Figures>
+type Table = Record<string, NamedFigures>
 
 interface HeapUsage {
   readonly usedSize: number
@@ -134,7 +134,7 @@ function readProgress(page: Page): Promise<Progress> {
 }
 
 /** These show whether the cluster kept up with real time. */
-function ratesBetween(before: Progress, after: Progress): Figures {
+function ratesBetween(before: Progress, after: Progress): NamedFigures {
   const realMs = after.realMs - before.realMs
   return {
     'simulated / real time': rounded((after.simulatedMs - before.simulatedMs) / realMs),

@@ -1,11 +1,11 @@
-import { printFigures, type Figures } from './figures.ts'
+import { printFigures, type NamedFigures } from './figures.ts'
 import { positiveInteger } from './options.ts'
 
 /** The figures of one contender at one size. */
 export interface CurvePoint {
   readonly contender: string
   readonly size: number
-  readonly figures: Figures
+  readonly figures: NamedFigures
 }
 
 /** Parses a comma-separated list of sizes, and returns the distinct ones in ascending order. */

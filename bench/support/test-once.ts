@@ -6,7 +6,7 @@ import type * as Kafkette from '../../fixture/index.ts'
 import type { Cluster, Timing, Isolation } from '../../fixture/index.ts'
 import { CONSUMERS, GROUP, TOPIC, tunedSettings } from './test-consumers.ts'
 
-export interface TestCase {
+export interface BenchTestCase {
   readonly test: keyof typeof TESTS
   readonly client: keyof typeof CONSUMERS
   readonly isTuned: boolean
@@ -46,7 +46,7 @@ const TESTS = {
   },
 }
 
-const testCase = JSON.parse(process.argv[2]!) as TestCase
+const testCase = JSON.parse(process.argv[2]!) as BenchTestCase
 const built = new URL('../../dist/fixture/index.js', import.meta.url).href
 const { startCluster } = (await import(built)) as typeof Kafkette
 const phases: Phases = { start: 0, consume: 0, recover: 0, close: 0, total: 0 }

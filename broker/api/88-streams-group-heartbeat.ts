@@ -13,7 +13,7 @@ import {
 } from '../../src/wire/messages/88-streams-group-heartbeat.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { LISTED_TOPICS, StatusCode } from '../group/streams/configured-topology.ts'
-import { namedTopicsOf, type InternalTopic } from '../group/streams/topology.ts'
+import { namedTopicsOf, type TopologyTopic } from '../group/streams/topology.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
@@ -69,7 +69,7 @@ function validateTopics(context: RequestContext, names: readonly string[]): Resp
 /** Starts to create the topics. Returns why they cannot be created, if that is already known. */
 function createTopics(
   context: RequestContext,
-  topics: readonly InternalTopic[],
+  topics: readonly TopologyTopic[],
   heartbeatIntervalMs: number,
 ): string | null {
   const denied = topics

@@ -11,7 +11,7 @@ import type { BrokerConfigSources } from '../config/config.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { Raft } from '../controller/quorum/raft.ts'
 import type { GroupCoordinator } from '../group/group-coordinator.ts'
-import type { InternalTopic } from '../group/streams/topology.ts'
+import type { TopologyTopic } from '../group/streams/topology.ts'
 import type { AppendResult } from '../log/append-result.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { NodeQuotas } from '../quota/node-quotas.ts'
@@ -113,7 +113,7 @@ export interface TopicCreation {
    */
   requestStreamsTopics(
     context: RequestContext,
-    topics: readonly InternalTopic[],
+    topics: readonly TopologyTopic[],
     backoffMs: number,
   ): ReadonlyMap<string, string>
 }

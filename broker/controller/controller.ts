@@ -50,7 +50,7 @@ export interface ControllerOptions extends Omit<ControlContext, 'image'> {
 }
 
 /** Called once with the response, possibly synchronously. */
-export type Respond<Response> = (response: Input<Response>) => void
+export type RespondFromController<Response> = (response: Input<Response>) => void
 
 /**
  * The cluster controller (KIP-631). It is active only on the leader of the metadata quorum.
@@ -124,7 +124,7 @@ export class Controller {
 
   registerBroker(
     request: RequestOf<'BrokerRegistration'>,
-    respond: Respond<ResponseOf<'BrokerRegistration'>>,
+    respond: RespondFromController<ResponseOf<'BrokerRegistration'>>,
   ): void {
     this.#perform(
       ({ context, sessions, nextOffset }) => registerBroker(context, sessions, request, nextOffset),
@@ -135,7 +135,7 @@ export class Controller {
 
   heartbeat(
     request: RequestOf<'BrokerHeartbeat'>,
-    respond: Respond<ResponseOf<'BrokerHeartbeat'>>,
+    respond: RespondFromController<ResponseOf<'BrokerHeartbeat'>>,
   ): void {
     this.#perform(
       ({ context, sessions }) => heartbeat(context, sessions, request),
@@ -146,7 +146,7 @@ export class Controller {
 
   unregisterBroker(
     request: RequestOf<'UnregisterBroker'>,
-    respond: Respond<ResponseOf<'UnregisterBroker'>>,
+    respond: RespondFromController<ResponseOf<'UnregisterBroker'>>,
   ): void {
     this.#perform(
       ({ context, sessions }) => unregisterBroker(context, sessions, request),
@@ -157,7 +157,7 @@ export class Controller {
 
   createTopics(
     request: RequestOf<'CreateTopics'>,
-    respond: Respond<ResponseOf<'CreateTopics'>>,
+    respond: RespondFromController<ResponseOf<'CreateTopics'>>,
     quota?: MutationQuota,
   ): void {
     this.#perform(
@@ -170,7 +170,7 @@ export class Controller {
   deleteTopics(
     version: number,
     request: RequestOf<'DeleteTopics'>,
-    respond: Respond<ResponseOf<'DeleteTopics'>>,
+    respond: RespondFromController<ResponseOf<'DeleteTopics'>>,
     quota?: MutationQuota,
   ): void {
     this.#perform(
@@ -182,7 +182,7 @@ export class Controller {
 
   createPartitions(
     request: RequestOf<'CreatePartitions'>,
-    respond: Respond<ResponseOf<'CreatePartitions'>>,
+    respond: RespondFromController<ResponseOf<'CreatePartitions'>>,
     quota?: MutationQuota,
   ): void {
     this.#perform(
@@ -194,7 +194,7 @@ export class Controller {
 
   incrementalAlterConfigs(
     request: RequestOf<'IncrementalAlterConfigs'>,
-    respond: Respond<ResponseOf<'IncrementalAlterConfigs'>>,
+    respond: RespondFromController<ResponseOf<'IncrementalAlterConfigs'>>,
   ): void {
     this.#perform(
       ({ context }) => incrementalAlterConfigs(context, request),
@@ -206,7 +206,7 @@ export class Controller {
   commitZooKeeperOffsets(
     request: RequestOf<'OffsetCommit'>,
     metadataMaxBytes: number,
-    respond: Respond<ResponseOf<'OffsetCommit'>>,
+    respond: RespondFromController<ResponseOf<'OffsetCommit'>>,
   ): void {
     this.#perform(
       ({ context }) => commitZooKeeperOffsets(context.image, request, metadataMaxBytes),
@@ -217,7 +217,7 @@ export class Controller {
 
   fetchZooKeeperOffsets(
     request: RequestOf<'OffsetFetch'>,
-    respond: Respond<ResponseOf<'OffsetFetch'>>,
+    respond: RespondFromController<ResponseOf<'OffsetFetch'>>,
   ): void {
     this.#perform(
       ({ context }) => ({ records: [], response: fetchZooKeeperOffsets(context.image, request) }),
@@ -228,7 +228,7 @@ export class Controller {
 
   alterConfigs(
     request: RequestOf<'AlterConfigs'>,
-    respond: Respond<ResponseOf<'AlterConfigs'>>,
+    respond: RespondFromController<ResponseOf<'AlterConfigs'>>,
   ): void {
     this.#perform(
       ({ context }) => alterConfigs(context, request),
@@ -240,7 +240,7 @@ export class Controller {
   electLeaders(
     version: number,
     request: RequestOf<'ElectLeaders'>,
-    respond: Respond<ResponseOf<'ElectLeaders'>>,
+    respond: RespondFromController<ResponseOf<'ElectLeaders'>>,
   ): void {
     this.#perform(
       ({ context }) => electLeaders(context, version, request),
@@ -252,7 +252,7 @@ export class Controller {
   alterPartition(
     version: number,
     request: RequestOf<'AlterPartition'>,
-    respond: Respond<ResponseOf<'AlterPartition'>>,
+    respond: RespondFromController<ResponseOf<'AlterPartition'>>,
   ): void {
     this.#perform(
       ({ context }) => alterPartition(context, version, request),
@@ -263,7 +263,7 @@ export class Controller {
 
   assignReplicasToDirs(
     request: RequestOf<'AssignReplicasToDirs'>,
-    respond: Respond<ResponseOf<'AssignReplicasToDirs'>>,
+    respond: RespondFromController<ResponseOf<'AssignReplicasToDirs'>>,
   ): void {
     this.#perform(
       ({ context }) => assignReplicasToDirs(context, request),
@@ -274,7 +274,7 @@ export class Controller {
 
   alterPartitionReassignments(
     request: RequestOf<'AlterPartitionReassignments'>,
-    respond: Respond<ResponseOf<'AlterPartitionReassignments'>>,
+    respond: RespondFromController<ResponseOf<'AlterPartitionReassignments'>>,
   ): void {
     this.#perform(
       ({ context }) => alterPartitionReassignments(context, request),
@@ -285,7 +285,7 @@ export class Controller {
 
   listPartitionReassignments(
     request: RequestOf<'ListPartitionReassignments'>,
-    respond: Respond<ResponseOf<'ListPartitionReassignments'>>,
+    respond: RespondFromController<ResponseOf<'ListPartitionReassignments'>>,
   ): void {
     this.#perform(
       ({ context }) => listPartitionReassignments(context, request),
@@ -297,7 +297,7 @@ export class Controller {
   updateFeatures(
     version: number,
     request: RequestOf<'UpdateFeatures'>,
-    respond: Respond<ResponseOf<'UpdateFeatures'>>,
+    respond: RespondFromController<ResponseOf<'UpdateFeatures'>>,
   ): void {
     this.#perform(
       ({ context }) => updateFeatures(context, version, request),
@@ -308,7 +308,7 @@ export class Controller {
 
   alterClientQuotas(
     request: RequestOf<'AlterClientQuotas'>,
-    respond: Respond<ResponseOf<'AlterClientQuotas'>>,
+    respond: RespondFromController<ResponseOf<'AlterClientQuotas'>>,
   ): void {
     this.#perform(
       ({ context }) => alterClientQuotas(context, request),
@@ -319,7 +319,7 @@ export class Controller {
 
   alterUserScramCredentials(
     request: RequestOf<'AlterUserScramCredentials'>,
-    respond: Respond<ResponseOf<'AlterUserScramCredentials'>>,
+    respond: RespondFromController<ResponseOf<'AlterUserScramCredentials'>>,
   ): void {
     this.#perform(
       ({ context }) => alterUserScramCredentials(context, request),
@@ -328,7 +328,10 @@ export class Controller {
     )
   }
 
-  createAcls(acls: readonly AclBinding[], respond: Respond<ResponseOf<'CreateAcls'>>): void {
+  createAcls(
+    acls: readonly AclBinding[],
+    respond: RespondFromController<ResponseOf<'CreateAcls'>>,
+  ): void {
     this.#perform(
       ({ context }) => createAcls(context, acls),
       (errorCode) => ({ results: acls.map(() => apiError(errorCode)) }),
@@ -336,7 +339,10 @@ export class Controller {
     )
   }
 
-  deleteAcls(filters: readonly AclFilter[], respond: Respond<ResponseOf<'DeleteAcls'>>): void {
+  deleteAcls(
+    filters: readonly AclFilter[],
+    respond: RespondFromController<ResponseOf<'DeleteAcls'>>,
+  ): void {
     this.#perform(
       ({ context }) => deleteAcls(context, filters),
       (errorCode) => ({ filterResults: filters.map(() => apiError(errorCode)) }),
@@ -346,7 +352,7 @@ export class Controller {
 
   registerController(
     request: RequestOf<'ControllerRegistration'>,
-    respond: Respond<ResponseOf<'ControllerRegistration'>>,
+    respond: RespondFromController<ResponseOf<'ControllerRegistration'>>,
   ): void {
     this.#perform(
       () => registerController(request),
@@ -357,7 +363,7 @@ export class Controller {
 
   allocateProducerIds(
     request: RequestOf<'AllocateProducerIds'>,
-    respond: Respond<ResponseOf<'AllocateProducerIds'>>,
+    respond: RespondFromController<ResponseOf<'AllocateProducerIds'>>,
   ): void {
     this.#perform(
       ({ context }) => allocateProducerIds(context, request),
@@ -369,7 +375,7 @@ export class Controller {
   #perform<Response>(
     operation: (active: ActiveController) => ControllerResult<Response>,
     errorResponse: (error: ErrorCode) => Input<Response>,
-    respond: Respond<Response>,
+    respond: RespondFromController<Response>,
   ): void {
     if (this.#active === null) respond(errorResponse(ErrorCode.NOT_CONTROLLER))
     else this.#active.perform(operation, errorResponse, respond)

@@ -2,7 +2,7 @@ import type { LeaderEpoch } from '../../src/base/ids.ts'
 import { coordinatorPartition } from '../../src/base/java-hash.ts'
 import {
   CoordinatorRuntime,
-  type PartitionStatus,
+  type ShardStatus,
   type RuntimeOptions,
   type ShardSlot,
 } from './runtime.ts'
@@ -45,7 +45,7 @@ export class Coordinator<Shard extends CoordinatorShard> {
     this.runtime.close()
   }
 
-  statusOf(partition: number): PartitionStatus {
+  statusOf(partition: number): ShardStatus {
     return this.runtime.statusOf(partition)
   }
 

@@ -30,7 +30,7 @@ export interface LoadResult {
  * Replays a partition's log into an empty shard in steps, so that a large log does not block the
  * node. Uncommitted records are replayed too, which is safe because responses wait for the commit.
  */
-export class Loader {
+export class ShardLoader {
   readonly #options: LoaderOptions
   #offsetNext: Offset
   #recordCount = 0

@@ -29,7 +29,7 @@ export interface TransactionEnd {
  * The result of an operation, like Kafka's CoordinatorResult. The runtime appends the records as
  * one batch, replays them into the shard, runs `onAppended`, and responds once they are committed.
  */
-export interface Outcome<Res> {
+export interface CoordinatorResult<Res> {
   readonly records: readonly CoordinatorRecord[]
   /** Omitted if the shard responds through the request's `Reply`, now or later. */
   readonly response?: Res
@@ -51,7 +51,7 @@ export interface Outcome<Res> {
    * Runs as a separate operation once the current log end is committed. It has no timeout, and is
    * dropped if this broker loses leadership.
    */
-  readonly onCommitted?: () => Outcome<never>
+  readonly onCommitted?: () => CoordinatorResult<never>
 }
 
 /** Responds to one waiting client. Calls after the first are ignored. */
@@ -62,4 +62,4 @@ export interface Reply<Res> {
   fail(error: ErrorCode): void
 }
 
-export const NO_OUTCOME: Outcome<never> = { records: [] }
+export const NO_OUTCOME: CoordinatorResult<never> = { records: [] }

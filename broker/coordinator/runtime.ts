@@ -3,10 +3,10 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { Loader, type LoadResult } from './loader.ts'
+import { ShardLoader, type LoadResult } from './loader.ts'
 import type { CoordinatorLog } from './log-port.ts'
 import { ShardHost, type ShardRequest } from './shard-host.ts'
-import type { Outcome } from './outcome.ts'
+import type { CoordinatorResult } from './outcome.ts'
 import type { CoordinatorShard, ShardPartition, ShardPorts } from './shard.ts'
 import { ShardTimers, type TimedOperation } from './timer.ts'
 
@@ -32,21 +32,21 @@ export interface RuntimeRequest<Shard, Res> extends ShardRequest<Shard, Res> {
   readonly partition: number
 }
 
-export type PartitionStatus = 'absent' | 'loading' | 'active' | 'failed'
+export type ShardStatus = 'absent' | 'loading' | 'active' | 'failed'
 
 /** A read-only view of a partition that this broker leads. */
 export interface ShardSlot<Shard extends CoordinatorShard> {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
-  readonly status: Exclude<PartitionStatus, 'absent'>
+  readonly status: Exclude<ShardStatus, 'absent'>
   readonly shard: Shard
 }
 
 interface Slot<Shard extends CoordinatorShard> {
   readonly host: ShardHost<Shard>
   readonly timers: ShardTimers
-  readonly loader: Loader
-  status: Exclude<PartitionStatus, 'absent'>
+  readonly loader: ShardLoader
+  status: Exclude<ShardStatus, 'absent'>
 }
 
 /**
@@ -78,7 +78,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     return this.#partitionsWith('loading')
   }
 
-  statusOf(partition: number): PartitionStatus {
+  statusOf(partition: number): ShardStatus {
     return this.#slots.get(partition)?.status ?? 'absent'
   }
 
@@ -136,7 +136,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   }
 
   /** Runs an operation that has no client on every active shard. */
-  performOnAll(operation: (shard: Shard) => Outcome<never>): void {
+  performOnAll(operation: (shard: Shard) => CoordinatorResult<never>): void {
     this.#runSerially(() => {
       for (const partition of this.activePartitions) {
         const host = this.#slots.get(partition)?.host
@@ -185,7 +185,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
       commitTimeoutMs,
       perform,
     })
-    const loader = new Loader({
+    const loader = new ShardLoader({
       log,
       partition,
       shard,
@@ -236,7 +236,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     })
   }
 
-  #partitionsWith(status: PartitionStatus): readonly number[] {
+  #partitionsWith(status: ShardStatus): readonly number[] {
     return [...this.#slots]
       .filter(([, slot]) => slot.status === status)
       .map(([partition]) => partition)

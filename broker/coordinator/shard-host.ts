@@ -11,7 +11,7 @@ import {
   type OpenReply,
   type Responder,
 } from './pending-reply.ts'
-import type { CoordinatorRecord, Outcome, Reply, TransactionEnd } from './outcome.ts'
+import type { CoordinatorRecord, CoordinatorResult, Reply, TransactionEnd } from './outcome.ts'
 import type { CoordinatorShard } from './shard.ts'
 import type { TimedOperation } from './timer.ts'
 
@@ -39,7 +39,7 @@ interface CommitHook {
 
 export interface ShardRequest<Shard, Res> extends Responder<Res> {
   /** Runs synchronously and must not retain any part of the outcome. */
-  run(shard: Shard, reply: Reply<Res>): Outcome<Res>
+  run(shard: Shard, reply: Reply<Res>): CoordinatorResult<Res>
   /** Maps a log error to this request's error. Default: `coordinatorError`. */
   readonly mapAppendError?: (error: ErrorCode) => ErrorCode
 }
@@ -117,7 +117,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
   }
 
   /** Runs an operation that has no client, such as a timer or a metadata update. */
-  perform(operation: () => Outcome<never>): void {
+  perform(operation: () => CoordinatorResult<never>): void {
     if (this.#isClosed) return
     const outcome = operation()
     const error = this.#write(outcome)
@@ -136,7 +136,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     assert(this.#open.size === 0, 'A closed shard must have no pending requests')
   }
 
-  #onWritten({ onAppended, onCommitted }: Outcome<unknown>): void {
+  #onWritten({ onAppended, onCommitted }: CoordinatorResult<unknown>): void {
     onAppended?.()
     if (onCommitted === undefined) return
     const hook = { offset: this.#lastOffset, operation: onCommitted }
@@ -157,7 +157,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     })
   }
 
-  #write(outcome: Outcome<unknown>): ErrorCode {
+  #write(outcome: CoordinatorResult<unknown>): ErrorCode {
     if (outcome.end !== undefined) return this.#appendEnd(outcome.end)
     for (const records of this.#batches(outcome)) {
       const error = this.#append(records, outcome)
@@ -166,7 +166,10 @@ export class ShardHost<Shard extends CoordinatorShard> {
     return ErrorCode.NONE
   }
 
-  #append(records: readonly CoordinatorRecord[], { producer }: Outcome<unknown>): ErrorCode {
+  #append(
+    records: readonly CoordinatorRecord[],
+    { producer }: CoordinatorResult<unknown>,
+  ): ErrorCode {
     const batch = writeBatch({
       records,
       timestampMs: this.#clock.wallMs(),
@@ -222,7 +225,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
   #batches({
     records,
     isAtomic = true,
-  }: Outcome<unknown>): readonly (readonly CoordinatorRecord[])[] {
+  }: CoordinatorResult<unknown>): readonly (readonly CoordinatorRecord[])[] {
     if (records.length === 0) return []
     if (isAtomic) return [records]
     const batches: CoordinatorRecord[][] = [[]]

@@ -2,7 +2,7 @@ import type { LeaderEpoch, Offset, ProducerId } from '../../src/base/ids.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
-import type { CoordinatorRecord, Outcome } from './outcome.ts'
+import type { CoordinatorRecord, CoordinatorResult } from './outcome.ts'
 import type { ShardTimers, TimedOperation } from './timer.ts'
 
 export interface ReplayedRecord extends CoordinatorRecord {
@@ -18,7 +18,7 @@ export interface CoordinatorShard {
   /** Applies a transaction marker, which commits or discards the producer's pending records. */
   replayTransactionEnd(producerId: ProducerId, isCommitted: boolean): void
   /** Called after loading. Timers start here. */
-  onLoaded(): Outcome<never>
+  onLoaded(): CoordinatorResult<never>
   /** Called on resignation or shutdown, to cancel work that the shard started elsewhere. */
   onUnloaded?(): void
 }

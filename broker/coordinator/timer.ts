@@ -1,8 +1,8 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
-import type { Outcome } from './outcome.ts'
+import type { CoordinatorResult } from './outcome.ts'
 
 /** A shard operation that has no client. */
-export type TimedOperation = () => Outcome<never>
+export type TimedOperation = () => CoordinatorResult<never>
 
 /** The named timers of one shard. Scheduling an existing name replaces that timer. */
 export class ShardTimers {

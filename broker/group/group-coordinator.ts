@@ -95,7 +95,7 @@ export interface GroupClient {
   readonly clientHost: string
 }
 
-export type Respond<Response> = (response: Input<Response>) => void
+export type RespondFromGroup<Response> = (response: Input<Response>) => void
 
 /**
  * The group coordinator of one broker. It routes each request to the group's shard and adapts the
@@ -143,7 +143,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     version: number,
     client: GroupClient,
     request: RequestOf<'JoinGroup'>,
-    respond: Respond<ResponseOf<'JoinGroup'>>,
+    respond: RespondFromGroup<ResponseOf<'JoinGroup'>>,
   ): void {
     const { groupId, sessionTimeoutMs, memberId } = request
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.#options.config
@@ -168,7 +168,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     version: number,
     client: Omit<ConsumerHeartbeat, 'request'>,
     request: RequestOf<'ConsumerGroupHeartbeat'>,
-    respond: Respond<ResponseOf<'ConsumerGroupHeartbeat'>>,
+    respond: RespondFromGroup<ResponseOf<'ConsumerGroupHeartbeat'>>,
   ): void {
     const { consumerAssignors } = this.#options.config
     const validationError = validateHeartbeat(version, request, consumerAssignors)
@@ -186,7 +186,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   /** The caller fills in `authorizedOperations`. */
   consumerGroupDescribe(
     { groupIds }: ConsumerGroupDescribeRequest,
-    respond: Respond<ConsumerGroupDescribeResponse>,
+    respond: RespondFromGroup<ConsumerGroupDescribeResponse>,
   ): void {
     const { topics, config } = this.#options
     this.#describeEach<Input<DescribedConsumerGroup>>(
@@ -212,7 +212,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   /** The caller fills in `authorizedOperations`. */
   streamsGroupDescribe(
     groupIds: readonly string[],
-    respond: Respond<readonly DescribedStreamsGroup[]>,
+    respond: RespondFromGroup<readonly DescribedStreamsGroup[]>,
   ): void {
     this.#describeEach(groupIds, describeStreamsGroup, respond)
   }
@@ -220,7 +220,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   syncGroup(
     version: number,
     request: RequestOf<'SyncGroup'>,
-    respond: Respond<ResponseOf<'SyncGroup'>>,
+    respond: RespondFromGroup<ResponseOf<'SyncGroup'>>,
   ): void {
     const { protocolType, protocolName } = request
     const lacksProtocol =
@@ -234,7 +234,10 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   /** Returns NONE while the partition is loading, so that members do not rejoin. */
-  heartbeat(request: RequestOf<'Heartbeat'>, respond: Respond<ResponseOf<'Heartbeat'>>): void {
+  heartbeat(
+    request: RequestOf<'Heartbeat'>,
+    respond: RespondFromGroup<ResponseOf<'Heartbeat'>>,
+  ): void {
     this.#request<ErrorCode>(request.groupId, {
       run: (shard) => ({ records: [], response: shard.heartbeat(request) }),
       onError: (error) =>
@@ -246,7 +249,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   leaveGroup(
     version: number,
     request: RequestOf<'LeaveGroup'>,
-    respond: Respond<ResponseOf<'LeaveGroup'>>,
+    respond: RespondFromGroup<ResponseOf<'LeaveGroup'>>,
   ): void {
     const isSingle = version < LEAVE_MEMBERS_VERSION
     const leaving = isSingle
@@ -266,7 +269,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   offsetCommit(
     version: number,
     request: RequestOf<'OffsetCommit'>,
-    respond: Respond<ResponseOf<'OffsetCommit'>>,
+    respond: RespondFromGroup<ResponseOf<'OffsetCommit'>>,
   ): void {
     const { commit, toResponse } = splitCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
@@ -285,7 +288,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   txnOffsetCommit(
     version: number,
     request: RequestOf<'TxnOffsetCommit'>,
-    respond: Respond<ResponseOf<'TxnOffsetCommit'>>,
+    respond: RespondFromGroup<ResponseOf<'TxnOffsetCommit'>>,
   ): void {
     const { commit, toResponse } = splitTransactionalCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
@@ -334,7 +337,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   offsetFetch(
     version: number,
     request: RequestOf<'OffsetFetch'>,
-    respond: Respond<ResponseOf<'OffsetFetch'>>,
+    respond: RespondFromGroup<ResponseOf<'OffsetFetch'>>,
   ): void {
     const groups = splitFetch(version, request, this.#options.topics)
     const put = gather<ReturnType<GroupFetch['fail']>>(groups.length, (results) =>
@@ -361,7 +364,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   describeGroups(
     version: number,
     request: DescribeGroupsRequest,
-    respond: Respond<DescribeGroupsResponse>,
+    respond: RespondFromGroup<DescribeGroupsResponse>,
   ): void {
     const put = gather<DescribedGroup>(request.groups.length, (groups) => respond({ groups }))
     for (const [index, groupId] of request.groups.entries()) {
@@ -384,7 +387,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   /** The groups of all partitions that this broker leads. */
-  listGroups(request: ListGroupsRequest, respond: Respond<ListGroupsResponse>): void {
+  listGroups(request: ListGroupsRequest, respond: RespondFromGroup<ListGroupsResponse>): void {
     if (this.runtime.loadingPartitions.length > 0) {
       respond({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS })
       return
@@ -413,7 +416,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   deleteGroups(
     version: number,
     request: RequestOf<'DeleteGroups'>,
-    respond: Respond<ResponseOf<'DeleteGroups'>>,
+    respond: RespondFromGroup<ResponseOf<'DeleteGroups'>>,
   ): void {
     // A group that is listed twice is deleted and reported once.
     const groupsNames = [...new Set(request.groupsNames)]
@@ -445,7 +448,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   offsetDelete(
     request: RequestOf<'OffsetDelete'>,
-    respond: Respond<ResponseOf<'OffsetDelete'>>,
+    respond: RespondFromGroup<ResponseOf<'OffsetDelete'>>,
   ): void {
     const { known, toResponse } = splitDelete(request, this.#options.topics)
     this.#request<CommitResult>(request.groupId, {

@@ -7,7 +7,7 @@ import type { SyncGroupRequest, SyncGroupResponse } from '../../src/wire/message
 import {
   NO_OUTCOME,
   type CoordinatorRecord,
-  type Outcome,
+  type CoordinatorResult,
   type Reply,
 } from '../coordinator/outcome.ts'
 import {
@@ -25,7 +25,7 @@ import { JoinHandler, type Join } from './join.ts'
 import { MembershipHandler } from './membership.ts'
 import { shareSessionTimer } from './modern/member-timers.ts'
 import { ModernGroup } from './modern/modern-group.ts'
-import { committedOffsetOf, OffsetStore, type TopicOffsets } from './offset-store.ts'
+import { committedOffsetOf, ShardOffsetStore, type TopicOffsets } from './offset-store.ts'
 import { OffsetHandler, type DeletedTopic } from './offsets.ts'
 import { Rebalance, sessionTimer, syncError } from './rebalance.ts'
 import { decodeGroupRecord } from './records.ts'
@@ -56,7 +56,7 @@ export interface TopicChanges {
  */
 export class GroupShard implements CoordinatorShard {
   readonly groups = new Map<string, Group>()
-  readonly offsetStore = new OffsetStore()
+  readonly offsetStore = new ShardOffsetStore()
   readonly offsets: OffsetHandler
   readonly #membership: MembershipHandler
   readonly #ports: ShardPorts
@@ -148,14 +148,14 @@ export class GroupShard implements CoordinatorShard {
     this.offsetStore.replayTransactionEnd(producerId, isCommitted)
   }
 
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     this.#isLoaded = true
     this.#scheduleExpiry()
     for (const kind of [this.#consumer, this.#shares, this.#streams]) kind?.onLoaded()
     return this.#rebalance.onLoaded(this.#classicGroups())
   }
 
-  join(join: Join, reply: Reply<JoinGroupResponse>): Outcome<JoinGroupResponse> {
+  join(join: Join, reply: Reply<JoinGroupResponse>): CoordinatorResult<JoinGroupResponse> {
     const group = this.groups.get(join.request.groupId)
     if (group === undefined || group instanceof ClassicGroup) return this.#joins.handle(join, reply)
     if (group.isEmpty && group.type !== 'share') {
@@ -168,7 +168,10 @@ export class GroupShard implements CoordinatorShard {
     return NO_OUTCOME
   }
 
-  sync(request: SyncGroupRequest, reply: Reply<SyncGroupResponse>): Outcome<SyncGroupResponse> {
+  sync(
+    request: SyncGroupRequest,
+    reply: Reply<SyncGroupResponse>,
+  ): CoordinatorResult<SyncGroupResponse> {
     const group = this.groups.get(request.groupId)
     if (!isConsumerGroup(group) || group.isEmpty) {
       return this.#membership.sync(request, reply)
@@ -184,7 +187,7 @@ export class GroupShard implements CoordinatorShard {
       : this.#membership.heartbeat(request)
   }
 
-  leave(groupId: string, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
+  leave(groupId: string, leaving: readonly MemberIdentity[]): CoordinatorResult<MemberResponse[]> {
     const group = this.groups.get(groupId)
     return isConsumerGroup(group)
       ? this.consumer.withStateEvent(groupId, this.consumer.classic.leave(group, leaving))
@@ -198,7 +201,7 @@ export class GroupShard implements CoordinatorShard {
   }
 
   /** Deletes an empty group with all its offsets. */
-  deleteGroup(groupId: string): Outcome<ErrorCode> {
+  deleteGroup(groupId: string): CoordinatorResult<ErrorCode> {
     const group = this.groups.get(groupId)
     if (group === undefined) return { records: [], response: ErrorCode.GROUP_ID_NOT_FOUND }
     if (!group.isEmpty) return { records: [], response: ErrorCode.NON_EMPTY_GROUP }
@@ -207,7 +210,7 @@ export class GroupShard implements CoordinatorShard {
   }
 
   /** Deletes the offsets of deleted topics. Groups refresh their metadata on the next heartbeat. */
-  onTopicsChanged({ names, hasNew, deleted }: TopicChanges): Outcome<never> {
+  onTopicsChanged({ names, hasNew, deleted }: TopicChanges): CoordinatorResult<never> {
     if (hasNew) this.#consumer?.onNewTopics()
     for (const group of this.groups.values()) {
       if (!(group instanceof ModernGroup)) continue
@@ -275,7 +278,7 @@ export class GroupShard implements CoordinatorShard {
   }
 
   /** Deletes expired offsets, and empty groups that have no offsets left. */
-  #expire(): Outcome<never> {
+  #expire(): CoordinatorResult<never> {
     const records: CoordinatorRecord[] = []
     for (const group of this.groups.values()) {
       const hasNoOffsets = this.offsets.expire(group, records)

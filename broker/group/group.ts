@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { CoordinatorRecord, Outcome } from '../coordinator/outcome.ts'
+import type { CoordinatorRecord, CoordinatorResult } from '../coordinator/outcome.ts'
 import type { ShardPorts } from '../coordinator/shard.ts'
 import type { GroupConfig, GroupSetting } from './group-config.ts'
 import type { TopicHashes } from './modern/topic-hash.ts'
@@ -60,7 +60,7 @@ export interface GroupKind {
   /** Replay functions by record type. Nothing else may change persistent state. */
   readonly replays: ReadonlyMap<number, (record: CoordinatorRecord) => void>
   /** Called after loading. Timers start here. */
-  onLoaded(): Outcome<never>
+  onLoaded(): CoordinatorResult<never>
 }
 
 /** Dependencies that all shards of a group coordinator share. */

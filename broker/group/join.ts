@@ -6,7 +6,7 @@ import type { JoinGroupRequest, JoinGroupResponse } from '../../src/wire/message
 import {
   NO_OUTCOME,
   type CoordinatorRecord,
-  type Outcome,
+  type CoordinatorResult,
   type Reply,
 } from '../coordinator/outcome.ts'
 import type { ClassicGroup } from './classic-group.ts'
@@ -61,7 +61,7 @@ export class JoinHandler {
     join: Join,
     reply: Reply<JoinGroupResponse>,
     before: readonly CoordinatorRecord[] = [],
-  ): Outcome<JoinGroupResponse> {
+  ): CoordinatorResult<JoinGroupResponse> {
     const { request } = join
     const group = this.#options.findGroup(request.groupId)
     if (group !== null) return this.#handleFor({ group, join, reply })
@@ -77,7 +77,7 @@ export class JoinHandler {
     join: Join,
     reply: Reply<JoinGroupResponse>,
     before: readonly CoordinatorRecord[],
-  ): Outcome<JoinGroupResponse> {
+  ): CoordinatorResult<JoinGroupResponse> {
     const { groupId } = join.request
     const currentStateTimestamp = this.#options.clock.wallMs()
     return {
@@ -95,7 +95,7 @@ export class JoinHandler {
     }
   }
 
-  #handleFor(step: JoinStep): Outcome<JoinGroupResponse> {
+  #handleFor(step: JoinStep): CoordinatorResult<JoinGroupResponse> {
     const { group, join, reply } = step
     const { memberId, protocolType, protocols } = join.request
     if (!this.#acceptsMember(group, memberId)) {
@@ -130,7 +130,7 @@ export class JoinHandler {
     }
   }
 
-  #joinNew(step: JoinStep): Outcome<JoinGroupResponse> {
+  #joinNew(step: JoinStep): CoordinatorResult<JoinGroupResponse> {
     const { group, join, reply } = step
     const { groupInstanceId, sessionTimeoutMs } = join.request
     const newMemberId = memberIdFor(groupInstanceId ?? join.clientId, this.#options.random)
@@ -147,7 +147,7 @@ export class JoinHandler {
     return NO_OUTCOME
   }
 
-  #joinKnown(step: JoinStep): Outcome<JoinGroupResponse> {
+  #joinKnown(step: JoinStep): CoordinatorResult<JoinGroupResponse> {
     const { group, join, reply } = step
     const { memberId, groupInstanceId, protocols } = join.request
     if (group.pendingMembers.has(memberId) && groupInstanceId === null) {
@@ -178,7 +178,7 @@ export class JoinHandler {
     return this.#rejoin(step, member, `${isLeader ? 'leader ' : ''}${memberId} joined again`)
   }
 
-  #add({ group, join, reply }: JoinStep, memberId: string): Outcome<never> {
+  #add({ group, join, reply }: JoinStep, memberId: string): CoordinatorResult<never> {
     const { request, clientId, clientHost } = join
     const member = new Member({
       memberId,
@@ -200,7 +200,11 @@ export class JoinHandler {
     return this.#options.rebalance.prepareOrComplete(group, `${memberId} joined`)
   }
 
-  #rejoin({ group, join, reply }: JoinStep, member: Member, reason: string): Outcome<never> {
+  #rejoin(
+    { group, join, reply }: JoinStep,
+    member: Member,
+    reason: string,
+  ): CoordinatorResult<never> {
     this.#update(group, member, join)
     this.#park(group, member, reply)
     return this.#options.rebalance.prepareOrComplete(group, reason)
@@ -219,7 +223,11 @@ export class JoinHandler {
   }
 
   /** Replaces a static member that restarted and so has no member ID. */
-  #replace(step: JoinStep, oldMemberId: string, newMemberId: string): Outcome<JoinGroupResponse> {
+  #replace(
+    step: JoinStep,
+    oldMemberId: string,
+    newMemberId: string,
+  ): CoordinatorResult<JoinGroupResponse> {
     const { group, join, reply } = step
     const { rebalance } = this.#options
     const protocols = copyProtocols(join.request.protocols)
@@ -245,7 +253,7 @@ export class JoinHandler {
     oldMemberId: string,
     newMemberId: string,
     protocols: readonly MemberProtocol[],
-  ): Outcome<JoinGroupResponse> {
+  ): CoordinatorResult<JoinGroupResponse> {
     const { rebalance } = this.#options
     const { request } = join
     const oldLeader = group.leaderId
@@ -296,7 +304,7 @@ function replacedResponse(
   }
 }
 
-function reject(reply: Reply<JoinGroupResponse>, error: ErrorCode): Outcome<never> {
+function reject(reply: Reply<JoinGroupResponse>, error: ErrorCode): CoordinatorResult<never> {
   reply.fail(error)
   return NO_OUTCOME
 }

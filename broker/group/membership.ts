@@ -4,7 +4,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { HeartbeatRequest } from '../../src/wire/messages/12-heartbeat.ts'
 import type { MemberIdentity, MemberResponse } from '../../src/wire/messages/13-leave-group.ts'
 import type { SyncGroupRequest, SyncGroupResponse } from '../../src/wire/messages/14-sync-group.ts'
-import { NO_OUTCOME, type Outcome, type Reply } from '../coordinator/outcome.ts'
+import { NO_OUTCOME, type CoordinatorResult, type Reply } from '../coordinator/outcome.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { syncResponse, type Rebalance } from './rebalance.ts'
 import { groupMetadataRecord } from './records.ts'
@@ -27,7 +27,10 @@ export class MembershipHandler {
     this.#options = options
   }
 
-  sync(request: SyncGroupRequest, reply: Reply<SyncGroupResponse>): Outcome<SyncGroupResponse> {
+  sync(
+    request: SyncGroupRequest,
+    reply: Reply<SyncGroupResponse>,
+  ): CoordinatorResult<SyncGroupResponse> {
     const { memberId } = request
     const group = this.#options.findGroup(request.groupId)
     const error = group === null ? ErrorCode.UNKNOWN_MEMBER_ID : validateSync(group, request)
@@ -61,7 +64,7 @@ export class MembershipHandler {
   }
 
   /** Returns one result per member. */
-  leave(groupId: string, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
+  leave(groupId: string, leaving: readonly MemberIdentity[]): CoordinatorResult<MemberResponse[]> {
     const group = this.#options.findGroup(groupId)
     const response = leaving.map((identity) => ({
       memberId: identity.memberId,
@@ -92,7 +95,7 @@ export class MembershipHandler {
   }
 
   /** Replaying the leader's assignment makes the group Stable. Pending syncs then complete. */
-  #persistAssignment(group: ClassicGroup, request: SyncGroupRequest): Outcome<never> {
+  #persistAssignment(group: ClassicGroup, request: SyncGroupRequest): CoordinatorResult<never> {
     const { clock, events, rebalance } = this.#options
     const assignments = new Map(request.assignments.map((each) => [each.memberId, each.assignment]))
     const value = group.toValue({ currentStateTimestamp: clock.wallMs() }, ({ memberId }) => ({

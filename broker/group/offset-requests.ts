@@ -19,7 +19,13 @@ import type {
   OffsetDeleteResponse,
 } from '../../src/wire/messages/47-offset-delete.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { Commit, CommitResult, CommitTopic, FetchedTopic, OffsetQuery } from './offsets.ts'
+import type {
+  ResolvedCommit,
+  CommitResult,
+  CommitTopic,
+  FetchedTopic,
+  OffsetQuery,
+} from './offsets.ts'
 import { hasPartition, type TopicDirectory } from './topic-directory.ts'
 
 /** First OffsetCommit and OffsetFetch version with topic IDs (KIP-848). */
@@ -36,7 +42,7 @@ type ResolvedTopic =
   | { readonly name: null; readonly error: ErrorCode }
 
 export interface SplitCommit {
-  readonly commit: Commit
+  readonly commit: ResolvedCommit
   /** Builds the response from the shard's result and the errors of unknown topics. */
   readonly toResponse: (result: CommitResult) => Input<OffsetCommitResponse>
 }

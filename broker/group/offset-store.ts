@@ -53,7 +53,7 @@ const NO_OFFSETS: TopicOffsets = new Map()
  * The committed offsets of one `__consumer_offsets` partition, and the pending offsets of open
  * transactions, which take effect with the commit marker. Only replay changes the store.
  */
-export class OffsetStore {
+export class ShardOffsetStore {
   readonly #committed = new OffsetTable()
   readonly #pending = new Map<ProducerId, OffsetTable>()
 

@@ -6,11 +6,15 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { OffsetCommitRequestPartition } from '../../src/wire/messages/08-offset-commit.ts'
 import type { OffsetDeleteRequest } from '../../src/wire/messages/47-offset-delete.ts'
 import type { OffsetCommitKey } from '../../src/wire/records/group-coordinator.ts'
-import type { CoordinatorRecord, Outcome, TransactionalProducer } from '../coordinator/outcome.ts'
+import type {
+  CoordinatorRecord,
+  CoordinatorResult,
+  TransactionalProducer,
+} from '../coordinator/outcome.ts'
 import { ClassicGroup } from './classic-group.ts'
 import type { CommittedPartition, Group, OffsetReader } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
-import type { CommittedOffset, OffsetStore } from './offset-store.ts'
+import type { CommittedOffset, ShardOffsetStore } from './offset-store.ts'
 import type { Rebalance } from './rebalance.ts'
 import { offsetCommitRecord, offsetTombstone } from './records.ts'
 
@@ -22,7 +26,7 @@ const NO_EPOCH = -1
 const NO_METADATA = ''
 
 /** An OffsetCommit request with its topics resolved. */
-export interface Commit {
+export interface ResolvedCommit {
   readonly version: number
   readonly groupId: string
   readonly generation: number
@@ -34,7 +38,7 @@ export interface Commit {
 }
 
 export interface TransactionalCommit {
-  readonly commit: Commit
+  readonly commit: ResolvedCommit
   readonly producer: TransactionalProducer
 }
 
@@ -87,7 +91,7 @@ export interface OffsetHandlerOptions {
   readonly config: GroupConfig
   readonly clock: Clock
   readonly rebalance: Rebalance
-  readonly store: OffsetStore
+  readonly store: ShardOffsetStore
   readonly findGroup: (groupId: string) => Group | null
 }
 
@@ -99,7 +103,7 @@ export class OffsetHandler {
     this.#options = options
   }
 
-  commit(commit: Commit): Outcome<CommitResult> {
+  commit(commit: ResolvedCommit): CoordinatorResult<CommitResult> {
     const group = this.#options.findGroup(commit.groupId)
     const error = validateCommit(this.#options.config, group, commit, false)
     this.#options.rebalance.emitRejection(commit.groupId, 'commit', error)
@@ -114,7 +118,7 @@ export class OffsetHandler {
    * Writes offsets that take effect when the producer's transaction commits. Unlike a plain commit,
    * this does not extend the member's session and is allowed during a rebalance.
    */
-  commitTransactional({ commit, producer }: TransactionalCommit): Outcome<CommitResult> {
+  commitTransactional({ commit, producer }: TransactionalCommit): CoordinatorResult<CommitResult> {
     const group = this.#options.findGroup(commit.groupId)
     const error = validateCommit(this.#options.config, group, commit, true)
     this.#options.rebalance.emitRejection(commit.groupId, 'txn-commit', error)
@@ -151,7 +155,7 @@ export class OffsetHandler {
   }
 
   /** Offsets of topics that the group subscribes to cannot be deleted. */
-  delete({ groupId, topics }: OffsetDeleteRequest): Outcome<CommitResult> {
+  delete({ groupId, topics }: OffsetDeleteRequest): CoordinatorResult<CommitResult> {
     const group = this.#options.findGroup(groupId)
     const error = group?.validateOffsetDelete() ?? ErrorCode.GROUP_ID_NOT_FOUND
     if (group === null || error !== ErrorCode.NONE) {
@@ -231,7 +235,10 @@ export class OffsetHandler {
     return [...keys.values()].map(offsetTombstone)
   }
 
-  #commitTopics(commit: Commit, records: CoordinatorRecord[]): readonly CommitTopicResult[] {
+  #commitTopics(
+    commit: ResolvedCommit,
+    records: CoordinatorRecord[],
+  ): readonly CommitTopicResult[] {
     return commit.topics.map((topic) => ({
       name: topic.name,
       partitions: topic.partitions.map((partition) => ({
@@ -242,7 +249,7 @@ export class OffsetHandler {
   }
 
   #commitPartition(
-    { groupId, retentionMs }: Commit,
+    { groupId, retentionMs }: ResolvedCommit,
     { name, topicId }: CommitTopic,
     partition: OffsetCommitRequestPartition,
     records: CoordinatorRecord[],
@@ -296,7 +303,7 @@ export class OffsetHandler {
 function validateCommit(
   config: GroupConfig,
   group: Group | null,
-  commit: Commit,
+  commit: ResolvedCommit,
   isTransactional: boolean,
 ): ErrorCode {
   if (group !== null) {
@@ -313,7 +320,7 @@ function validateCommit(
     : ErrorCode.ILLEGAL_GENERATION
 }
 
-function* committedPartitions({ topics }: Commit): Iterable<CommittedPartition> {
+function* committedPartitions({ topics }: ResolvedCommit): Iterable<CommittedPartition> {
   for (const { name: topic, topicId, partitions } of topics) {
     for (const { partitionIndex: partition } of partitions) yield { topic, topicId, partition }
   }

@@ -7,7 +7,7 @@ import type {
   JoinGroupResponseMember,
 } from '../../src/wire/messages/11-join-group.ts'
 import type { SyncGroupResponse } from '../../src/wire/messages/14-sync-group.ts'
-import { NO_OUTCOME, type Outcome } from '../coordinator/outcome.ts'
+import { NO_OUTCOME, type CoordinatorResult } from '../coordinator/outcome.ts'
 import type { ShardTimers } from '../coordinator/timer.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { GroupConfig } from './group-config.ts'
@@ -51,12 +51,12 @@ export class Rebalance {
   }
 
   /** Starts a rebalance, or completes the current join phase if every member has joined. */
-  prepareOrComplete(group: ClassicGroup, reason: string): Outcome<never> {
+  prepareOrComplete(group: ClassicGroup, reason: string): CoordinatorResult<never> {
     return group.canRebalance ? this.prepare(group, reason) : this.completeIfAllJoined(group)
   }
 
   /** Starts the join phase. An empty group waits for the initial rebalance delay. */
-  prepare(group: ClassicGroup, reason: string): Outcome<never> {
+  prepare(group: ClassicGroup, reason: string): CoordinatorResult<never> {
     const { config, clock, events, timers } = this.#options
     if (group.state === 'CompletingRebalance') {
       this.resetAssignments(group, ErrorCode.REBALANCE_IN_PROGRESS)
@@ -74,14 +74,14 @@ export class Rebalance {
   }
 
   /** Ends the join phase if every member has joined, except during the initial rebalance delay. */
-  completeIfAllJoined(group: ClassicGroup): Outcome<never> {
+  completeIfAllJoined(group: ClassicGroup): CoordinatorResult<never> {
     const isInitial = group.previousState === 'Empty'
     if (group.state !== 'PreparingRebalance' || isInitial || !group.haveAllJoined) return NO_OUTCOME
     return this.#completeJoins(group)
   }
 
   /** Starts or completes a rebalance after a member was removed. */
-  afterRemoval(group: ClassicGroup, reason: string): Outcome<never> {
+  afterRemoval(group: ClassicGroup, reason: string): CoordinatorResult<never> {
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
       return this.prepareOrComplete(group, reason)
     }
@@ -142,7 +142,7 @@ export class Rebalance {
   }
 
   /** Timers are not persistent, so every member gets a full session timeout after loading. */
-  onLoaded(groups: Iterable<ClassicGroup>): Outcome<never> {
+  onLoaded(groups: Iterable<ClassicGroup>): CoordinatorResult<never> {
     for (const group of groups) {
       for (const member of group.members.values()) this.keepAlive(group, member)
       if (group.members.size > this.#options.config.maxSize) {
@@ -164,7 +164,7 @@ export class Rebalance {
     this.#options.timers.cancel(syncTimer(group.groupId))
   }
 
-  #completeOrWait(group: ClassicGroup): Outcome<never> {
+  #completeOrWait(group: ClassicGroup): CoordinatorResult<never> {
     if (group.haveAllJoined) return this.#completeJoins(group)
     this.#completeAfter(group)
     return NO_OUTCOME
@@ -192,7 +192,7 @@ export class Rebalance {
   }
 
   /** Ends the join phase: removes dynamic members that did not rejoin, and starts a generation. */
-  #completeJoins(group: ClassicGroup): Outcome<never> {
+  #completeJoins(group: ClassicGroup): CoordinatorResult<never> {
     if (group.state !== 'PreparingRebalance') return NO_OUTCOME
     this.#options.timers.cancel(joinTimer(group.groupId))
     for (const member of group.members.values()) {
@@ -229,7 +229,7 @@ export class Rebalance {
   }
 
   /** Persists the empty group, so that its generation is not reused. */
-  #becomeEmpty(group: ClassicGroup): Outcome<never> {
+  #becomeEmpty(group: ClassicGroup): CoordinatorResult<never> {
     group.hasNewMember = false
     const value = {
       protocolType: group.protocolType ?? '',
@@ -246,7 +246,7 @@ export class Rebalance {
     }
   }
 
-  #expireMember(groupId: string, memberId: string): Outcome<never> {
+  #expireMember(groupId: string, memberId: string): CoordinatorResult<never> {
     const group = this.#options.findGroup(groupId)
     if (group === null) return NO_OUTCOME
     const reason = `session of ${memberId} expired`
@@ -267,7 +267,7 @@ export class Rebalance {
     return this.afterRemoval(group, reason)
   }
 
-  #expirePendingSyncs(groupId: string, generation: number): Outcome<never> {
+  #expirePendingSyncs(groupId: string, generation: number): CoordinatorResult<never> {
     const group = this.#options.findGroup(groupId)
     if (group === null || group.generation !== generation) return NO_OUTCOME
     const isSyncPhase = group.state === 'CompletingRebalance' || group.state === 'Stable'

@@ -35,7 +35,7 @@ export interface HostedPartitionsOptions {
 }
 
 /** A hosted partition, or the error code to return for it. */
-export type Lookup =
+export type PartitionLookup =
   | { readonly partition: Partition; readonly error: typeof ErrorCode.NONE }
   | { readonly partition: null; readonly error: ErrorCode }
 
@@ -134,7 +134,7 @@ export class HostedPartitions {
    * refresh their metadata. A hosted topic with the same name but another ID gets
    * INCONSISTENT_TOPIC_ID.
    */
-  find(topic: string, index: number, topicId: Uuid = ZERO_UUID): Lookup {
+  find(topic: string, index: number, topicId: Uuid = ZERO_UUID): PartitionLookup {
     const key = topicPartitionKey(topic, index)
     const partition = this.#partitions.get(key)
     if (partition !== undefined) {

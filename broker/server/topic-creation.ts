@@ -14,7 +14,7 @@ import {
 } from '../metadata/topic-name.ts'
 import type { ControllerSender, RequestContext, TopicCreation } from '../api/request-context.ts'
 import { forwardToController } from '../api/shared/forwarding.ts'
-import type { InternalTopic } from '../group/streams/topology.ts'
+import type { TopologyTopic } from '../group/streams/topology.ts'
 
 export interface AutoTopicCreationOptions {
   readonly config: Config
@@ -86,12 +86,12 @@ export class AutoTopicCreation implements TopicCreation {
 
   requestStreamsTopics(
     context: RequestContext,
-    topics: readonly InternalTopic[],
+    topics: readonly TopologyTopic[],
     backoffMs: number,
   ): ReadonlyMap<string, string> {
     const nowMs = context.services.clock.monoMs()
     const failures = new Map<string, string>()
-    const due: InternalTopic[] = []
+    const due: TopologyTopic[] = []
     for (const topic of topics) {
       const failure = this.#failures.get(topic.name)
       if (failure !== undefined && nowMs < failure.untilMs)
@@ -105,7 +105,7 @@ export class AutoTopicCreation implements TopicCreation {
   /** The controller authorizes the creation again, and applies the client's mutation quota. */
   #createForClient(
     context: RequestContext,
-    due: readonly InternalTopic[],
+    due: readonly TopologyTopic[],
     backoffMs: number,
   ): void {
     const timeoutMs = this.#options.config.int('request.timeout.ms')
@@ -155,7 +155,7 @@ function exists(code: number): boolean {
   return code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS
 }
 
-function streamsTopic(topic: InternalTopic): CreateTopicsRequest['topics'][number] {
+function streamsTopic(topic: TopologyTopic): CreateTopicsRequest['topics'][number] {
   return {
     name: topic.name,
     numPartitions: topic.partitions,

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
 import { gather } from '../coordinator/gather.ts'
-import type { Outcome } from '../coordinator/outcome.ts'
+import type { CoordinatorResult } from '../coordinator/outcome.ts'
 import type { CoordinatorPorts } from '../coordinator/runtime.ts'
 import type { ShareKey } from './records.ts'
 import type { ShareCoordinatorConfig } from './share-coordinator-config.ts'
@@ -36,7 +36,7 @@ interface StateRequest<Fields, Result extends ShareError, Output> {
   readonly verb: string
   readonly groupId: string
   readonly topics: readonly RequestTopic<Fields>[]
-  run(shard: ShareShard, key: ShareKey, requested: Fields): Outcome<Result>
+  run(shard: ShareShard, key: ShareKey, requested: Fields): CoordinatorResult<Result>
   onError(error: ShareError): Result
   toResponse(result: Result): Output
   respond(results: ResponseTopic<Output>[]): void

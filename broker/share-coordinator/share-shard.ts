@@ -2,7 +2,11 @@ import type { LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import { sharePartitionKey } from '../../src/wire/share-state.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
-import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../coordinator/outcome.ts'
+import {
+  NO_OUTCOME,
+  type CoordinatorRecord,
+  type CoordinatorResult,
+} from '../coordinator/outcome.ts'
 import type { CoordinatorShard, ReplayedRecord, ShardPorts } from '../coordinator/shard.ts'
 import {
   decodeShareRecord,
@@ -93,7 +97,7 @@ export class ShareShard implements CoordinatorShard {
   /** Kafka writes no transactional records to this topic. */
   replayTransactionEnd(): void {}
 
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     this.#scheduleColdSnapshots()
     this.#schedulePruning()
     return NO_OUTCOME
@@ -103,7 +107,7 @@ export class ShareShard implements CoordinatorShard {
   initialize(
     key: ShareKey,
     request: { readonly stateEpoch: number; readonly startOffset: Offset },
-  ): Outcome<ShareError> {
+  ): CoordinatorResult<ShareError> {
     const before = this.#stateOf(key)
     const problem =
       validateKey(key) ?? this.#stateFence(before, request.stateEpoch) ?? this.#unknown(key)
@@ -113,7 +117,7 @@ export class ShareShard implements CoordinatorShard {
   }
 
   /** Returns the state to a new leader and persists its epoch, which fences earlier leaders. */
-  read(key: ShareKey, leaderEpoch: LeaderEpoch): Outcome<ReadStateResult> {
+  read(key: ShareKey, leaderEpoch: LeaderEpoch): CoordinatorResult<ReadStateResult> {
     const state = this.#stateOf(key)
     const problem =
       validateKey(key) ??
@@ -133,7 +137,7 @@ export class ShareShard implements CoordinatorShard {
     return { records: [this.#recordOf(key, state, change)], response }
   }
 
-  write(key: ShareKey, stateEpoch: number, change: ShareChange): Outcome<ShareError> {
+  write(key: ShareKey, stateEpoch: number, change: ShareChange): CoordinatorResult<ShareError> {
     const state = this.#stateOf(key)
     const problem =
       validateKey(key) ??
@@ -151,7 +155,7 @@ export class ShareShard implements CoordinatorShard {
   }
 
   /** Deleting an uninitialized share partition is not an error. */
-  delete(key: ShareKey): Outcome<ShareError> {
+  delete(key: ShareKey): CoordinatorResult<ShareError> {
     const problem = validateKey(key) ?? this.#unknown(key)
     if (problem !== null) return withoutRecords(problem)
     const exists = this.#stateOf(key) !== undefined
@@ -159,19 +163,19 @@ export class ShareShard implements CoordinatorShard {
   }
 
   /** An uninitialized share partition has a null state and no error. */
-  readSummary(key: ShareKey): Outcome<ReadStateResult> {
+  readSummary(key: ShareKey): CoordinatorResult<ReadStateResult> {
     const problem = validateKey(key) ?? this.#unknown(key)
     const state = problem === null ? (this.#stateOf(key) ?? null) : null
     return { records: [], response: { ...(problem ?? NO_ERROR), state } }
   }
 
-  dropTopics(topicIds: ReadonlySet<Uuid>): Outcome<never> {
+  dropTopics(topicIds: ReadonlySet<Uuid>): CoordinatorResult<never> {
     const dropped = [...this.#entries.values()].filter(({ key }) => topicIds.has(key.topicId))
     return { records: dropped.map(({ key }) => shareTombstone(key)), isAtomic: false }
   }
 
   /** Deletes the records below the oldest current snapshot, once that snapshot is committed. */
-  pruneLog(): Outcome<never> {
+  pruneLog(): CoordinatorResult<never> {
     let offset = Infinity
     for (const { state } of this.#entries.values()) offset = Math.min(offset, state.snapshotOffset)
     if (offset === Infinity) offset = this.#tombstoneOffset
@@ -190,7 +194,7 @@ export class ShareShard implements CoordinatorShard {
    * Rewrites the snapshots of idle share partitions, so that one idle group does not block pruning.
    * If every partition has already had a cold snapshot, another round gains nothing.
    */
-  snapshotColdStates(): Outcome<never> {
+  snapshotColdStates(): CoordinatorResult<never> {
     const nowMs = this.#options.ports.clock.wallMs()
     const entries = [...this.#entries.values()]
     const areAllCold = entries.every(
@@ -265,7 +269,7 @@ function invalid(text: string): ShareError {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: text }
 }
 
-function withoutRecords(response: ShareError): Outcome<ShareError> {
+function withoutRecords(response: ShareError): CoordinatorResult<ShareError> {
   return { records: [], response }
 }
 

@@ -1,7 +1,11 @@
 import type { Offset } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../coordinator/outcome.ts'
+import {
+  NO_OUTCOME,
+  type CoordinatorRecord,
+  type CoordinatorResult,
+} from '../coordinator/outcome.ts'
 import type {
   CoordinatorShard,
   ReplayedRecord,
@@ -87,7 +91,7 @@ export class TransactionShard implements CoordinatorShard {
   replayTransactionEnd(): void {}
 
   /** Resumes the transactions that were prepared before this election, once they are committed. */
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     this.#isLoaded = true
     const prepared = [...this.#entries.values()].filter(({ transaction }) =>
       isPrepared(transaction.state),
@@ -111,7 +115,7 @@ export class TransactionShard implements CoordinatorShard {
     transactionalId: string,
     newProducerId: number | null,
     decideOn: (context: DecisionContext) => Decision,
-  ): Outcome<Decision> {
+  ): CoordinatorResult<Decision> {
     const decision = decideOn({
       transaction: this.transaction(transactionalId),
       isPending: this.isPending(transactionalId),
@@ -151,7 +155,7 @@ export class TransactionShard implements CoordinatorShard {
   }
 
   /** Writes tombstones for IDs that have been idle for transactional.id.expiration.ms. */
-  removeExpired(): Outcome<never> {
+  removeExpired(): CoordinatorResult<never> {
     const { ports, config } = this.#options
     const latestMs = ports.clock.wallMs() - config.idExpirationMs
     const records: CoordinatorRecord[] = []
@@ -163,7 +167,7 @@ export class TransactionShard implements CoordinatorShard {
     return { records, isAtomic: false }
   }
 
-  #write(next: Transaction): Outcome<never> {
+  #write(next: Transaction): CoordinatorResult<never> {
     const record = transactionRecord(next, this.#options.level())
     return {
       records: [record],
@@ -202,7 +206,7 @@ export class TransactionShard implements CoordinatorShard {
     markers.start(task)
   }
 
-  #complete(transactionalId: string, task: MarkerTask): Outcome<never> {
+  #complete(transactionalId: string, task: MarkerTask): CoordinatorResult<never> {
     const transaction = this.transaction(transactionalId)
     if (transaction === null || this.#tasks.get(transactionalId) !== task) return NO_OUTCOME
     const { ports } = this.#options

@@ -18,7 +18,7 @@ import {
   ZOOKEEPER_MODE_SETTING,
 } from '../release/release.ts'
 import { topicConfigOf, type TopicConfig } from '../replica/topic-config.ts'
-import type { Finding } from './finding.ts'
+import type { UpgradeIssue } from './finding.ts'
 
 const RELEASE_SETTINGS = new Set([RELEASE_SETTING, OLDEST_RELEASE_SETTING, ZOOKEEPER_MODE_SETTING])
 const CHANGE_VALUE = 'Use a value that Kafka 4 accepts, or remove the config.'
@@ -53,7 +53,7 @@ export class ConfigFindings {
     return config
   }
 
-  checkStatic(name: string, text: string): Finding | null {
+  checkStatic(name: string, text: string): UpgradeIssue | null {
     if (this.#isRemoved('broker', name)) return ignoredConfig(name)
 
     const problem = brokerSettings.problemWith(name, text)
@@ -70,7 +70,7 @@ export class ConfigFindings {
   }
 
   /** Checks a topic config or a dynamic broker config. A null `text` deletes it. */
-  checkDynamic(resource: ConfigResource, name: string, text: string | null): Finding | null {
+  checkDynamic(resource: ConfigResource, name: string, text: string | null): UpgradeIssue | null {
     const { resourceType, resourceName } = resource
     if (resourceType === ResourceType.BROKER) return this.#checkBroker(resource, name, text)
     if (resourceType !== ResourceType.TOPIC || text === null) return null
@@ -83,7 +83,7 @@ export class ConfigFindings {
   }
 
   /** Checks a config that a DescribeConfigs request asks for by name. */
-  checkDescribed({ resourceType }: ConfigResource, name: string): Finding | null {
+  checkDescribed({ resourceType }: ConfigResource, name: string): UpgradeIssue | null {
     const scope = resourceType === ResourceType.TOPIC ? 'topic' : 'broker'
     if (!this.#isRemoved(scope, name)) return null
 
@@ -95,7 +95,7 @@ export class ConfigFindings {
     }
   }
 
-  #checkBroker(resource: ConfigResource, name: string, text: string | null): Finding | null {
+  #checkBroker(resource: ConfigResource, name: string, text: string | null): UpgradeIssue | null {
     const subject = `dynamic broker config ${name}`
     const values = new Map(text === null ? [] : [[name, text]])
     const forbidden = name === MIN_ISR ? validateMinIsr(resource, values) : null
@@ -130,11 +130,11 @@ export class ConfigFindings {
   }
 }
 
-function rejectedConfig(subject: string, problem: string, remedy: string): Finding {
+function rejectedConfig(subject: string, problem: string, remedy: string): UpgradeIssue {
   return { severity: 'breaks', subject, problem: `Kafka 4 rejects it: ${problem}`, remedy }
 }
 
-function ignoredConfig(name: string): Finding {
+function ignoredConfig(name: string): UpgradeIssue {
   return {
     severity: 'differs',
     subject: `broker config ${name}`,

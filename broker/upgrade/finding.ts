@@ -1,7 +1,7 @@
 import type { EventFields } from '../../src/ports/events.ts'
 
 /** A request or config that Kafka 4 would reject or treat differently. */
-export interface Finding extends Pick<
+export interface UpgradeIssue extends Pick<
   EventFields['upgrade.finding'],
   'severity' | 'subject' | 'problem' | 'remedy'
 > {

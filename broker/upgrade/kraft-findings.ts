@@ -2,13 +2,13 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { RequestOf, ResponseOf } from '../../src/wire/request.ts'
 import type { RequestExchange } from '../server/request-exchange.ts'
-import type { Finding } from './finding.ts'
+import type { UpgradeIssue } from './finding.ts'
 
 /** Call only under a release that behaves as with ZooKeeper. */
 export function checkZooKeeperRequest(
   exchange: RequestExchange,
   response: unknown,
-): Finding | null {
+): UpgradeIssue | null {
   switch (exchange.api) {
     case 'CreateTopics':
     case 'CreatePartitions':
@@ -30,7 +30,7 @@ export function checkZooKeeperRequest(
   }
 }
 
-function checkTimeout({ api, request }: RequestExchange): Finding | null {
+function checkTimeout({ api, request }: RequestExchange): UpgradeIssue | null {
   if ((request as { readonly timeoutMs: number }).timeoutMs > 0) return null
 
   return {
@@ -47,7 +47,7 @@ function checkRepeats(
   response: unknown,
   noun: string,
   names: readonly string[],
-): Finding | null {
+): UpgradeIssue | null {
   if (new Set(names).size === names.length || exchange.errorsIn(response).length > 0) return null
 
   return {
@@ -58,7 +58,7 @@ function checkRepeats(
   }
 }
 
-function checkAutoCreation({ topics = [] }: Partial<ResponseOf<'Metadata'>>): Finding | null {
+function checkAutoCreation({ topics = [] }: Partial<ResponseOf<'Metadata'>>): UpgradeIssue | null {
   const created = topics.find(({ errorCode }) => errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
   if (created === undefined) return null
 

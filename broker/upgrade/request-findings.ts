@@ -9,14 +9,14 @@ import type { Release } from '../release/release.ts'
 import type { RequestExchange } from '../server/request-exchange.ts'
 import type { AnyHandler } from '../server/router.ts'
 import type { ConfigFindings } from './config-findings.ts'
-import type { Finding } from './finding.ts'
+import type { UpgradeIssue } from './finding.ts'
 
 const Operation = { SET: 0, DELETE: 1 } as const
 
 const UPGRADE_CLIENT =
   'Upgrade the client, or raise the Kafka version in its configuration if it has such a setting.'
 
-export const PREFIXED_NONCE: Finding = {
+export const PREFIXED_NONCE: UpgradeIssue = {
   severity: 'breaks',
   subject: 'SCRAM nonce',
   problem:
@@ -27,7 +27,7 @@ export const PREFIXED_NONCE: Finding = {
 /** A client that uses this DescribeGroups version may also have the next one (KIP-1043). */
 const LAST_DEAD_GROUP_VERSION = 5
 
-const UNKNOWN_GROUP: Finding = {
+const UNKNOWN_GROUP: UpgradeIssue = {
   severity: 'differs',
   subject: 'DescribeGroups for an unknown group',
   problem:
@@ -40,7 +40,7 @@ export function checkVersion(
   handler: AnyHandler,
   version: number,
   release: Release,
-): Finding | null {
+): UpgradeIssue | null {
   const { api, minVersion, maxVersion } = handler
   if (version >= minVersion) return null
 
@@ -65,7 +65,7 @@ export function checkTimestamp(
   { topic, maxTimestampMs = -1 }: AppendResult,
   configs: ConfigFindings,
   clock: Clock,
-): Finding | null {
+): UpgradeIssue | null {
   const aheadMs = maxTimestampMs - Math.max(clock.wallMs(), clock.clientWallMs?.() ?? 0)
   if (aheadMs <= 0) return null
 
@@ -86,7 +86,7 @@ export function checkMinIsr(
   { topic, partition, error }: AppendResult,
   configs: ConfigFindings,
   { release: { rules }, image }: NodeServices,
-): Finding | null {
+): UpgradeIssue | null {
   if (rules.capsMinIsrAtReplicationFactor && rules.holdsHighWatermarkUnderMinIsr) return null
 
   const state = image().partition(topic, partition)
@@ -124,7 +124,7 @@ export function checkAdminRequest(
   exchange: RequestExchange,
   response: unknown,
   configs: ConfigFindings,
-): readonly (Finding | null)[] {
+): readonly (UpgradeIssue | null)[] {
   const { api, request } = exchange
 
   if (api === 'CreateTopics') {

@@ -9,7 +9,7 @@ import type { RequestOrigin } from '../server/frame-route.ts'
 import { isNodeClient, type RequestExchange } from '../server/request-exchange.ts'
 import type { AnyHandler, RequestAudit } from '../server/router.ts'
 import { ConfigFindings } from './config-findings.ts'
-import type { Finding } from './finding.ts'
+import type { UpgradeIssue } from './finding.ts'
 import { checkZooKeeperRequest } from './kraft-findings.ts'
 import {
   checkAdminRequest,
@@ -117,7 +117,7 @@ export class UpgradeAudit implements RequestAudit {
     return connection
   }
 
-  #report({ clientId, software }: Client, finding: Finding | null): void {
+  #report({ clientId, software }: Client, finding: UpgradeIssue | null): void {
     if (finding === null) return
 
     const problem = finding.problem.slice(0, MAX_TEXT_LENGTH)

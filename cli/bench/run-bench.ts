@@ -1,11 +1,11 @@
-import { Baseline } from '../../bench/baseline/baseline.ts'
+import { BenchBaseline } from '../../bench/baseline/baseline.ts'
 import {
   runFailoverBenchmark,
   type FailoverSettings,
 } from '../../bench/cluster/failover-benchmark.ts'
 import { runLoadBenchmark } from '../../bench/cluster/load-benchmark.ts'
 import type { LoadBenchmark } from '../../bench/cluster/load-case.ts'
-import { Session, type SessionOptions } from '../../bench/cluster/session.ts'
+import { BenchSession, type SessionOptions } from '../../bench/cluster/session.ts'
 import { runStartupBenchmark } from '../../bench/cluster/startup-benchmark.ts'
 import { describeVerdict } from '../../bench/report/baseline-section.ts'
 import { htmlReport } from '../../bench/report/html-report.ts'
@@ -100,7 +100,7 @@ export async function benchStartup(flags: StartupFlags): Promise<void> {
 export async function runBenchmark(
   flags: CommonFlags,
   defaultRuns: number,
-  benchmark: (session: Session) => Promise<Report>,
+  benchmark: (session: BenchSession) => Promise<Report>,
 ): Promise<void> {
   if (flags.kafkaHome !== undefined && flags.against === undefined) {
     throw new ConfigError('--kafka-home requires --against kafka')
@@ -115,7 +115,7 @@ export async function runBenchmark(
   })
   try {
     const report = await benchmark(
-      await Session.open(
+      await BenchSession.open(
         { ...flags, runs, baseline, security, set: readSettings(flags) },
         { version: VERSION, signal, progress },
       ),
@@ -141,13 +141,15 @@ export function progress(line: string): void {
   process.stderr.write(`${line}\n`)
 }
 
-function baselineOf(flags: CommonFlags & CaseFlags & Partial<StartupFlags>): Baseline | undefined {
+function baselineOf(
+  flags: CommonFlags & CaseFlags & Partial<StartupFlags>,
+): BenchBaseline | undefined {
   const { baseline: files, tolerance, sensitivity, ignoreMachine } = flags
   if (files === undefined) {
     if ((tolerance ?? sensitivity ?? ignoreMachine) === undefined) return undefined
     throw new ConfigError('--tolerance, --sensitivity and --ignore-machine require --baseline')
   }
-  return new Baseline({
+  return new BenchBaseline({
     files,
     tolerancePercent: tolerance,
     sensitivityPercent: sensitivity,

@@ -4,7 +4,7 @@ import { bundle } from '../../connectors/index.ts'
 import {
   flowName,
   startMirrorMaker,
-  type Flow,
+  type ClusterPair,
   type MirrorMaker,
 } from '../../connect/mirror/maker/mirror-maker.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
@@ -67,7 +67,7 @@ function usageProblem(files: readonly string[], { clusters }: Flags): string | n
 
 function start(properties: Properties, flags: Flags, redactor: Redactor): Promise<MirrorMaker> {
   const { logLevel, onEvent } = workerLogging(flags)
-  const log = (event: WorkerEvent, flow: Flow | null): void =>
+  const log = (event: WorkerEvent, flow: ClusterPair | null): void =>
     onEvent(flow === null ? event : { ...event, message: `[${flowName(flow)}] ${event.message}` })
   return startMirrorMaker({
     properties,
@@ -92,7 +92,7 @@ function withAlias(
   message: string,
   address: string | undefined,
   properties: Properties,
-  { source, target }: Flow,
+  { source, target }: ClusterPair,
 ): string {
   const alias = [source, target].find((each) =>
     properties[`${each}.bootstrap.servers`]?.split(',').some((server) => server.trim() === address),

@@ -8,7 +8,7 @@ import { parseJson } from '../json-input.ts'
 import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
-import type { Connection } from '../tool-admin.ts'
+import type { ToolConnection } from '../tool-admin.ts'
 import { executionMessage, withCallName, OptionError, ToolError } from '../tool-errors.ts'
 
 /** Defaults that the properties file can override. */
@@ -73,7 +73,7 @@ function check(options: ParsedOptions, io: ToolIo): void {
   }
 }
 
-function connection(options: ParsedOptions): Connection {
+function connection(options: ParsedOptions): ToolConnection {
   const file = options.value('command-config') ?? options.value('admin.config')
   const brokers = brokersOf(options, file)
   return { ...brokers, properties: { ...TIMEOUTS, ...brokers.properties } }

@@ -1,5 +1,5 @@
 // The flags and the output of a project's control API and dashboard.
-import { bootstrapServersOf, type Plan } from '../../containers/servers/index.ts'
+import { bootstrapServersOf, type ProjectPlan } from '../../containers/servers/index.ts'
 import {
   ProjectControl,
   type ClusterControl,
@@ -10,7 +10,7 @@ import { DEFAULT_HTTP_HOST, TOKEN_VARIABLE } from '../../src/base/http-options.t
 import { colors } from '../../src/real/colors.ts'
 import { printWarning } from '../print-problem.ts'
 import { readToken, type TokenFlags } from '../secret-input.ts'
-import type { Service } from '../start/serve.ts'
+import type { ReadyService } from '../start/serve.ts'
 
 export interface ControlFlags
   extends
@@ -21,7 +21,7 @@ export interface ControlFlags
 
 /** Throws `ConfigError`. */
 export function planControl(
-  plan: Plan,
+  plan: ProjectPlan,
   flags: ControlFlags,
   log: ProjectControlOptions['log'],
 ): ProjectControl {
@@ -50,10 +50,10 @@ export function planControl(
 
 /** The variables and the top-level fields describe the first cluster. */
 export function announceControl(
-  plan: Plan,
+  plan: ProjectPlan,
   served: readonly ClusterControl[],
   token: string | undefined,
-): Pick<Service, 'ready' | 'env' | 'secretEnv' | 'banner'> {
+): Pick<ReadyService, 'ready' | 'env' | 'secretEnv' | 'banner'> {
   const clusters = served.map(({ cluster, control, dashboardUrls }) => ({
     bootstrapServers: bootstrapServersOf(plan, cluster),
     controlPort: control?.port,

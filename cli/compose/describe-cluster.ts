@@ -1,8 +1,8 @@
 // Reads the topics and configs of a running project from its brokers.
-import type { KafkaCluster, Plan, RunningProject } from '../../containers/servers/index.ts'
+import type { KafkaCluster, ProjectPlan, RunningProject } from '../../containers/servers/index.ts'
 import type { Cluster } from '../../fixture/index.ts'
 import { compareReleases, selectedRelease, ZOOKEEPER_MODE_SETTING } from '../../fixture/internal.ts'
-import type { Configs, ProjectState, ProjectTopic } from '../../scenarios/chaos/internal.ts'
+import type { ProjectConfigs, ProjectState, ProjectTopic } from '../../scenarios/chaos/internal.ts'
 import { present } from '../../src/base/assert.ts'
 
 /** The sources in a DescribeConfigs response. A broker's are dynamic, cluster-wide and static. */
@@ -10,7 +10,7 @@ const SOURCES = { TOPIC: [1], BROKER: [2, 3, 4] }
 const LATEST = -1
 
 export async function describeCluster(
-  plan: Plan,
+  plan: ProjectPlan,
   running: RunningProject,
 ): Promise<Omit<ProjectState, 'unfinished'>> {
   const cluster = present(
@@ -52,7 +52,7 @@ async function readConfigs(
   k: Cluster,
   type: keyof typeof SOURCES,
   resource: string,
-): Promise<Configs> {
+): Promise<ProjectConfigs> {
   const configs = await k.admin.configs.describe({ type, name: resource })
   return Object.fromEntries(
     configs.flatMap(({ name, value, source }) =>
@@ -64,7 +64,7 @@ async function readConfigs(
 async function describeOthers(
   k: Cluster,
   { brokers }: KafkaCluster,
-  { network }: Plan,
+  { network }: ProjectPlan,
   topics: readonly ProjectTopic[],
 ): Promise<string[]> {
   const { registry, acls } = k.components

@@ -2,7 +2,7 @@
 import {
   planProject,
   RunningProject,
-  type Plan,
+  type ProjectPlan,
   type ServerOptions,
 } from '../../containers/servers/index.ts'
 import type { DescribeCalls, ProjectQuery, ProjectState } from '../../scenarios/chaos/internal.ts'
@@ -76,7 +76,7 @@ function isOnlyForConnect(script: string): boolean {
 function planOf(
   query: ProjectQuery & Pick<ServerOptions, 'unchecked'>,
   warn: (text: string) => void,
-): Promise<Plan> {
+): Promise<ProjectPlan> {
   return planProject({ ...query, cwd: process.cwd(), env: process.env, lenient: true, warn })
 }
 

@@ -5,7 +5,7 @@ import {
   addressesOf,
   bootstrapServersOf,
   idOf,
-  type Plan,
+  type ProjectPlan,
   type RunningProject,
   type Server,
   type Skipped,
@@ -14,7 +14,7 @@ import { colors } from '../../src/real/colors.ts'
 import { widthOf } from '../columns.ts'
 
 /** What runs, what is translated and what is skipped, in the order of the file. */
-export function describePlan({ project, servers, skipped, scripts }: Plan): string {
+export function describePlan({ project, servers, skipped, scripts }: ProjectPlan): string {
   const scripted = new Set(scripts.map(({ service }) => service))
   const unrelated = skipped.filter(
     ({ service, kind, notes }) =>
@@ -66,7 +66,7 @@ export function describePlan({ project, servers, skipped, scripts }: Plan): stri
   return [`project ${printable(project.name)} from ${files}`, ...rows, ''].join('\n')
 }
 
-export function describeAddresses(plan: Plan, running: RunningProject | null): string {
+export function describeAddresses(plan: ProjectPlan, running: RunningProject | null): string {
   const { servers, clusters, network } = plan
   const width = widthOf(
     0,
@@ -98,7 +98,10 @@ export function describeAddresses(plan: Plan, running: RunningProject | null): s
 }
 
 /** The output of `--json` and `--ready-file`. */
-export function readyInfo(plan: Plan, running: RunningProject | null): Record<string, unknown> {
+export function readyInfo(
+  plan: ProjectPlan,
+  running: RunningProject | null,
+): Record<string, unknown> {
   const services = plan.servers.map((server) => ({
     name: server.service.name,
     kind: server.kind,
@@ -116,7 +119,7 @@ export function printServiceLine(service: string, line: string): void {
   process.stderr.write(`${colors.dim(`${service} |`)} ${line}\n`)
 }
 
-function addressesOfServer({ network }: Plan, server: Server): string[] {
+function addressesOfServer({ network }: ProjectPlan, server: Server): string[] {
   return (network.endpoints.get(server) ?? []).map(
     ({ name, host, port }) => `${name}://${host}:${port}`,
   )

@@ -6,8 +6,8 @@ import {
   diagnoseClusters,
   planProject,
   RunningProject,
-  type Plan,
-  type RunOptions,
+  type ProjectPlan,
+  type ProjectRunOptions,
 } from '../../containers/servers/index.ts'
 import { bootstrapVariables } from '../../fixture/internal.ts'
 import { colors } from '../../src/real/colors.ts'
@@ -16,7 +16,7 @@ import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import { loadPrograms } from '../container-tools/load-programs.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
-import type { ServeFlags, Service } from '../start/serve.ts'
+import type { ServeFlags, ReadyService } from '../start/serve.ts'
 import { announceControl, planControl, type ControlFlags } from './control-output.ts'
 import { describeAddresses, describePlan, printServiceLine, readyInfo } from './plan-output.ts'
 import { ProjectEngine } from './project-engine.ts'
@@ -53,7 +53,7 @@ export async function startProject(
   flags: ComposeFlags,
   hasCommand: boolean,
   signal: AbortSignal,
-): Promise<Service> {
+): Promise<ReadyService> {
   assertRuntimeSupports('compose')
   if (callerLanguage() === 'shell') setCallerLanguage('compose')
 
@@ -126,13 +126,17 @@ function recordingOf(
   flags: ComposeFlags,
   hasCommand: boolean,
   hasDashboard: boolean,
-): RunOptions['recording'] {
+): ProjectRunOptions['recording'] {
   if (flags.controlPort !== undefined) return 'all'
   if (hasCommand || flags.diagnosisRequests === true) return 'diagnosis'
   return hasDashboard ? 'sample' : 'none'
 }
 
-function planOf(services: readonly string[], flags: ComposeFlags, scratch: string): Promise<Plan> {
+function planOf(
+  services: readonly string[],
+  flags: ComposeFlags,
+  scratch: string,
+): Promise<ProjectPlan> {
   return planProject({
     ...flags,
     ...selectionOf(flags),

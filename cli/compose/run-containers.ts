@@ -12,7 +12,7 @@ import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import { loadPrograms } from '../container-tools/load-programs.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
-import type { CommandResult, Service } from '../start/serve.ts'
+import type { CommandResult, ReadyService } from '../start/serve.ts'
 import { printServiceLine } from './plan-output.ts'
 
 export interface ContainersFlags
@@ -34,7 +34,7 @@ export function createEngine(flags: ContainersFlags, scratch: string): Engine {
   })
 }
 
-export async function startEngine(flags: ContainersFlags): Promise<Service> {
+export async function startEngine(flags: ContainersFlags): Promise<ReadyService> {
   assertRuntimeSupports('compose')
   if (flags.protocol !== undefined) parseRelease(flags.protocol, '--protocol')
   if (callerLanguage() === 'shell') setCallerLanguage('compose')
@@ -55,7 +55,7 @@ export async function startEngine(flags: ContainersFlags): Promise<Service> {
     env: socket.variables,
     banner: '',
     failure: new Promise(() => {}),
-    get diagnose(): Service['diagnose'] {
+    get diagnose(): ReadyService['diagnose'] {
       // A rejected container is the better explanation.
       if (engine.clusters.length === 0 || engine.rejections.size > 0) return undefined
       return (options) => diagnoseClusters(engine.clusters, options)

@@ -1,9 +1,9 @@
-import type { TestCase } from '../../scenarios/chaos/report-junit.ts'
+import type { JUnitTestCase } from '../../scenarios/chaos/report-junit.ts'
 import type {
   CheckReport,
   ConnectorResult,
   DataView,
-  Finding,
+  ConnectorFinding,
   RecordView,
   TraceStep,
 } from '../../connect/check/index.ts'
@@ -29,8 +29,8 @@ export function formatCheck(report: CheckReport): string {
 }
 
 /** An incomplete check is an error, because CI systems show a skipped case as a success. */
-export function toTestCases({ connectors, findings }: CheckReport): readonly TestCase[] {
-  const toCase = (name: string, text: string, own: readonly Finding[]): TestCase => {
+export function toTestCases({ connectors, findings }: CheckReport): readonly JUnitTestCase[] {
+  const toCase = (name: string, text: string, own: readonly ConnectorFinding[]): JUnitTestCase => {
     const error = own.find(({ severity }) => severity === 'error')
     const first = error ?? own.find(({ severity }) => severity === 'unchecked')
     const problem =
@@ -73,7 +73,7 @@ function formatConnector(connector: ConnectorResult): string {
   return lines.map(escapeControls).join('\n')
 }
 
-function formatFinding({ file, line, severity, message }: Finding): string {
+function formatFinding({ file, line, severity, message }: ConnectorFinding): string {
   return escapeControls(`${file}${line === null ? '' : `:${line}`}: ${severity}: ${message}`)
 }
 

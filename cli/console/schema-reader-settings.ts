@@ -22,10 +22,10 @@ const COMMON_PROPERTIES = [
   'id.compatibility.strict',
 ]
 
-export type Part = 'key' | 'value'
+export type KeyOrValue = 'key' | 'value'
 
 export interface PartSettings {
-  readonly part: Part
+  readonly part: KeyOrValue
   /** The format that the reader class requires. */
   readonly type: SchemaType | null
   /** Null selects the latest version of the subject. */
@@ -41,7 +41,7 @@ export interface PartSettings {
   readonly message: string | undefined
 }
 
-export function schemaPropertyNames(parts: readonly Part[]): readonly string[] {
+export function schemaPropertyNames(parts: readonly KeyOrValue[]): readonly string[] {
   return [
     ...COMMON_PROPERTIES,
     ...parts.flatMap((part) => PART_PROPERTIES.map((name) => `${part}.${name}`)),
@@ -51,7 +51,7 @@ export function schemaPropertyNames(parts: readonly Part[]): readonly string[] {
 /** Throws `ConfigError`. */
 export function partSettings(
   options: SchemaOptions,
-  part: Part,
+  part: KeyOrValue,
   warn: (message: string) => void,
 ): PartSettings {
   const { type, properties } = options
@@ -98,7 +98,7 @@ function replacementOf(properties: Properties): PartSettings['replacement'] {
 
 function sourceOf(
   { type, properties }: SchemaOptions,
-  part: Part,
+  part: KeyOrValue,
   warn: (message: string) => void,
 ): PartSettings['source'] {
   const [name, ...others] = SOURCES.map((each) => `${part}.${each}`).filter(

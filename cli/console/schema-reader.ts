@@ -25,7 +25,7 @@ import type { SchemaOptions } from './schema-options.ts'
 import {
   partSettings,
   schemaPropertyNames,
-  type Part,
+  type KeyOrValue,
   type PartSettings,
 } from './schema-reader-settings.ts'
 
@@ -38,12 +38,12 @@ export async function schemaReader(
   context: RegistryContext,
 ): Promise<ReadLine> {
   const plainKey = format.parseKey ? options.properties['key.serializer'] : undefined
-  const parts: readonly Part[] =
+  const parts: readonly KeyOrValue[] =
     format.parseKey && plainKey === undefined ? ['key', 'value'] : ['value']
   const known = [...READER_PROPERTY_NAMES, ...schemaPropertyNames(parts)]
   if (format.parseKey) known.push('key.serializer')
   const client = openRegistry(options.properties, known, context)
-  const serializers: Partial<Record<Part, Serializer>> = {}
+  const serializers: Partial<Record<KeyOrValue, Serializer>> = {}
   if (plainKey !== undefined) serializers.key = keySerializerOf(plainKey)
   // All properties are validated before the first schema is registered.
   for (const settings of parts.map((part) => partSettings(options, part, context.warn))) {
@@ -53,7 +53,7 @@ export async function schemaReader(
     // A blank line is never valid JSON, so it is skipped unless it can be the null marker.
     if (line.trim() === '' && format.nullMarker?.trim() !== '') return null
     const record = recordOfLine(format, topic, line, lineNumber)
-    const encode = (part: Part): Buffer | null => {
+    const encode = (part: KeyOrValue): Buffer | null => {
       const text = record[part]
       try {
         return typeof text === 'string' ? (serializers[part]?.(text) ?? null) : null

@@ -1,5 +1,5 @@
 import type { ConsumerGroupDescription, ConsumerMemberDescription } from '../../src/client/index.ts'
-import { table, type Column } from '../columns.ts'
+import { table, type TextColumn } from '../columns.ts'
 import { assignmentText, groupColumn } from '../groups/group-output.ts'
 
 export function memberTable(
@@ -12,7 +12,7 @@ export function memberTable(
   const isMigrating = has(true) && has(false)
   const hasStatic = members.some(({ groupInstanceId }) => (groupInstanceId ?? '') !== '')
 
-  const details: readonly (Column<ConsumerMemberDescription> | false)[] = [
+  const details: readonly (TextColumn<ConsumerMemberDescription> | false)[] = [
     { title: 'CURRENT-EPOCH', minWidth: 15, cell: ({ epoch }) => epoch },
     { title: 'CURRENT-ASSIGNMENT', minWidth: 20, cell: (row) => assignmentText(row.partitions) },
     { title: 'TARGET-EPOCH', minWidth: 15, cell: () => assignmentEpoch },

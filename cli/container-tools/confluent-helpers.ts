@@ -12,7 +12,7 @@ import {
   readMapping,
   unsupported,
   waitForAll,
-  type Program,
+  type ContainerProgram,
   type ProgramCall,
 } from '../../containers/programs/index.ts'
 import { isObject } from '../../src/base/is-object.ts'
@@ -62,7 +62,7 @@ const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map(
   }),
 )
 
-export function confluentHelper(name: string): Program {
+export function confluentHelper(name: string): ContainerProgram {
   return defineProgram(async (call, outcome) => {
     const [word = '', ...args] = call.args
     const program = `${name} ${word}`

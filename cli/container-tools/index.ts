@@ -8,14 +8,14 @@ import {
   waitForIt,
   waitForPort,
   wget,
-  type Program,
+  type ContainerProgram,
 } from '../../containers/programs/index.ts'
 import { KAFKA_TOOLS } from './kafka-tools.ts'
 import { confluentHelper } from './confluent-helpers.ts'
 import { metadataShell, zookeeperShell } from './metadata-shells.ts'
 
 /** The programs that an init script can call, by base name without `.sh`. */
-export const PROGRAMS: Readonly<Record<string, Program>> = {
+export const PROGRAMS: Readonly<Record<string, ContainerProgram>> = {
   ...KAFKA_TOOLS,
   'zookeeper-shell': zookeeperShell,
   'kafka-metadata-shell': metadataShell,

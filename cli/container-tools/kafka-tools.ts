@@ -6,9 +6,9 @@ import {
   hasAuthorizer,
   NO_AUTHORIZER,
   unsupported,
-  type Change,
-  type Outcome,
-  type Program,
+  type ClusterChange,
+  type ProgramOutcome,
+  type ContainerProgram,
   type ProgramCall,
 } from '../../containers/programs/index.ts'
 import { present } from '../../src/base/assert.ts'
@@ -75,7 +75,7 @@ const SCHEMA_CLASSES = {
   protobuf: 'protobuf.Protobuf',
 }
 
-export const KAFKA_TOOLS: Readonly<Record<string, Program>> = Object.fromEntries([
+export const KAFKA_TOOLS: Readonly<Record<string, ContainerProgram>> = Object.fromEntries([
   ...Object.keys(TOOLS).map((tool) => [`kafka-${tool}`, kafkaTool((args) => ({ tool, args }))]),
   ...Object.entries(SCHEMA_CLASSES).flatMap(([format, prefix]) => [
     [
@@ -90,12 +90,12 @@ export const KAFKA_TOOLS: Readonly<Record<string, Program>> = Object.fromEntries
   ['kafka-run-class', kafkaTool(selectClass)],
 ])
 
-function kafkaTool(select: (args: readonly string[]) => ToolRun): Program {
+function kafkaTool(select: (args: readonly string[]) => ToolRun): ContainerProgram {
   return defineProgram((call, outcome) => runKafkaTool(call, select(call.args), outcome))
 }
 
 /** Confluent's scripts add a class and the default registry URL to a console tool's options. */
-function schemaTool(tool: string, option: string, className: string): Program {
+function schemaTool(tool: string, option: string, className: string): ContainerProgram {
   const program = kafkaTool((args) => ({
     tool,
     args: hasOption(args, option)
@@ -112,7 +112,11 @@ function selectClass([className = '', ...args]: readonly string[]): ToolRun {
   return { tool, args }
 }
 
-async function runKafkaTool(call: ProgramCall, given: ToolRun, outcome: Outcome): Promise<number> {
+async function runKafkaTool(
+  call: ProgramCall,
+  given: ToolRun,
+  outcome: ProgramOutcome,
+): Promise<number> {
   outcome.change = changeOf(given)
   if (
     given.tool === 'console-consumer' &&
@@ -157,7 +161,7 @@ async function runKafkaTool(call: ProgramCall, given: ToolRun, outcome: Outcome)
   return 0
 }
 
-function changeOf({ tool, args }: ToolRun): Change | undefined {
+function changeOf({ tool, args }: ToolRun): ClusterChange | undefined {
   if (hasOption(args, 'help', 'version')) return undefined
   if (tool.includes('producer') || tool === 'delete-records') return 'records'
   if (tool === 'acls') return hasOption(args, 'add', 'remove') ? 'acls' : undefined

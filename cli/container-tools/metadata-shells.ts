@@ -3,7 +3,7 @@ import {
   asSuperUser,
   defineProgram,
   findZooKeeper,
-  type Program,
+  type ContainerProgram,
 } from '../../containers/programs/index.ts'
 import { compareReleases, DEFAULT_RELEASE } from '../../fixture/internal.ts'
 import { pinnedRelease } from './old-options.ts'
@@ -12,7 +12,7 @@ const CONNECTED = '\nWATCHER::\n\nWatchedEvent state:SyncConnected type:None pat
 /** From this release on, the tree of kafka-metadata-shell has no /brokers. */
 const IMAGE_TREE_RELEASE = '3.5'
 
-export const zookeeperShell: Program = defineProgram(async (call) => {
+export const zookeeperShell: ContainerProgram = defineProgram(async (call) => {
   const [servers = '', ...command] = call.args
   if (command.join(' ') !== 'ls /brokers/ids')
     return call.skip('zookeeper-shell supports only "ls /brokers/ids"')
@@ -24,7 +24,7 @@ export const zookeeperShell: Program = defineProgram(async (call) => {
   return 0
 })
 
-export const metadataShell: Program = defineProgram(async (call) => {
+export const metadataShell: ContainerProgram = defineProgram(async (call) => {
   const release = pinnedRelease(call.image) ?? DEFAULT_RELEASE
   if (compareReleases(release, IMAGE_TREE_RELEASE) >= 0)
     return call.skip(

@@ -4,7 +4,13 @@ import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { PACKAGE_ROOT } from '../environment.ts'
 import { findContributorPage } from './contributor-pages.ts'
-import { replaceLinks, sectionsOf, selectSection, slugOf, type Section } from './markdown.ts'
+import {
+  replaceLinks,
+  sectionsOf,
+  selectSection,
+  slugOf,
+  type MarkdownSection,
+} from './markdown.ts'
 import { MOVED_PAGES } from './moved-pages.ts'
 
 export interface Page {
@@ -16,7 +22,7 @@ export interface Page {
 /** A page, or some of its sections. */
 export interface Passage {
   readonly page: Page
-  readonly sections: readonly Section[]
+  readonly sections: readonly MarkdownSection[]
 }
 
 export const DOCS_FOLDER: string = join(PACKAGE_ROOT, 'docs')

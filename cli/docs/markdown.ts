@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 
 /** A heading and the lines up to the next heading. */
-export interface Section {
+export interface MarkdownSection {
   readonly title: string
   readonly anchor: string
   readonly level: number
@@ -17,9 +17,9 @@ const CODE_OR_LINK = /^```[^]*?^```$|`[^`\n]*`|!?\[((?:[^[\]]|\[[^[\]]*\])*)\]\(
 const QUALIFIER = / \(.*\)$/
 
 /** Splits a Markdown file at its headings, and gives them the anchors that GitHub would. */
-export function sectionsOf(file: string): readonly Section[] {
+export function sectionsOf(file: string): readonly MarkdownSection[] {
   const text = readFileSync(file, 'utf8').replaceAll(INVISIBLE, '')
-  const sections: Section[] = []
+  const sections: MarkdownSection[] = []
   const seen = new Map<string, number>()
   let isCode = false
 
@@ -39,7 +39,10 @@ export function sectionsOf(file: string): readonly Section[] {
 }
 
 /** Returns a section with its subsections, nothing if there is none, or all for an empty anchor. */
-export function selectSection(sections: readonly Section[], anchor: string): readonly Section[] {
+export function selectSection(
+  sections: readonly MarkdownSection[],
+  anchor: string,
+): readonly MarkdownSection[] {
   if (anchor === '') return sections
 
   const found =

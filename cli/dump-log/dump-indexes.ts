@@ -18,7 +18,7 @@ export interface IndexDumpOptions {
 }
 
 /** Inconsistencies by file. They are printed after every file has been dumped. */
-export class Findings {
+export class DumpFindings {
   readonly #byFile = new Map<string, string[]>()
   readonly #title: (file: string) => string
 
@@ -42,10 +42,10 @@ export class Findings {
 }
 
 export interface IndexFindings {
-  readonly mismatches: Findings
-  readonly timestamps: Findings
-  readonly outOfOrder: Findings
-  readonly notFound: Findings
+  readonly mismatches: DumpFindings
+  readonly timestamps: DumpFindings
+  readonly outOfOrder: DumpFindings
+  readonly notFound: DumpFindings
 }
 
 export function baseOffsetOf(name: string): number {

@@ -8,7 +8,7 @@ import {
   dumpProducerSnapshot,
   dumpTimeIndex,
   dumpTransactionIndex,
-  Findings,
+  DumpFindings,
   type IndexDumpOptions,
   type IndexFindings,
 } from './dump-indexes.ts'
@@ -30,12 +30,12 @@ export interface DumpOptions extends IndexDumpOptions {
 /** Throws `ToolError` at the first file that cannot be read. */
 export function dumpFiles(paths: readonly string[], options: DumpOptions, io: ToolIo): void {
   const findings: IndexFindings = {
-    mismatches: new Findings((file) => `Mismatches in :${file}`),
-    timestamps: new Findings((file) => `Found timestamp mismatch in :${file}`),
-    outOfOrder: new Findings((file) => `Found out of order timestamp in :${file}`),
-    notFound: new Findings((file) => `The following indexed offsets are not found in :${file}`),
+    mismatches: new DumpFindings((file) => `Mismatches in :${file}`),
+    timestamps: new DumpFindings((file) => `Found timestamp mismatch in :${file}`),
+    outOfOrder: new DumpFindings((file) => `Found out of order timestamp in :${file}`),
+    notFound: new DumpFindings((file) => `The following indexed offsets are not found in :${file}`),
   }
-  const gaps = new Findings((file) => `Non-consecutive offsets in ${file}`)
+  const gaps = new DumpFindings((file) => `Non-consecutive offsets in ${file}`)
   for (const path of paths) {
     io.out(`Dumping ${path}`)
     const name = basename(path)
@@ -71,7 +71,7 @@ function dumpLog(
   path: string,
   name: string,
   options: DumpOptions,
-  gaps: Findings,
+  gaps: DumpFindings,
   io: ToolIo,
 ): void {
   io.out(titleOf(name))
@@ -107,7 +107,7 @@ function dumpRecords(
   { header, bytes }: FileBatch,
   before: number,
   options: DumpOptions,
-  gaps: Findings,
+  gaps: DumpFindings,
   io: ToolIo,
 ): number {
   const { printsData, skipsRecordMetadata, decoder } = options

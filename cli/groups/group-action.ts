@@ -4,7 +4,7 @@ import type { Admin } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
 import { explain, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { withAdmin, type Connection } from '../tool-admin.ts'
+import { withAdmin, type ToolConnection } from '../tool-admin.ts'
 import { executionMessage, isFromCluster, ToolError, UsageError } from '../tool-errors.ts'
 import type { GroupKind } from './group-names.ts'
 
@@ -69,7 +69,7 @@ export async function withPlainMessage<T>(response: Promise<T>): Promise<T> {
 }
 
 /** `--timeout` limits every request, overriding the properties file. */
-function groupConnection(options: ParsedOptions): Connection {
+function groupConnection(options: ParsedOptions): ToolConnection {
   const { to, servers, properties } = brokersOf(options)
   const timeoutMs = options.number('timeout') ?? DEFAULT_REQUEST_TIMEOUT_MS
   const configuredMs = Number(properties['request.timeout.ms'] ?? DEFAULT_REQUEST_TIMEOUT_MS)

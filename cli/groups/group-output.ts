@@ -1,16 +1,16 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
-import type { Column } from '../columns.ts'
+import type { TextColumn } from '../columns.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { printGroupError } from './group-action.ts'
 import type { GroupKind } from './group-names.ts'
 
-export const PARTITION_COLUMNS: readonly Column<TopicPartition>[] = [
+export const PARTITION_COLUMNS: readonly TextColumn<TopicPartition>[] = [
   { title: 'TOPIC', minWidth: 15, cell: ({ topic }) => topic },
   { title: 'PARTITION', width: 10, cell: ({ partition }) => partition },
 ]
 
-export function groupColumn(groupId: string): Column<unknown> {
+export function groupColumn(groupId: string): TextColumn<unknown> {
   return { title: 'GROUP', minWidth: 15, cell: () => groupId }
 }
 

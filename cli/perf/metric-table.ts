@@ -1,10 +1,10 @@
-import type { Summary } from '../../src/client/index.ts'
+import type { SeriesSummary } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 
 /** Values by their names in Kafka's Java clients. */
 export type MetricValues = Readonly<Record<string, number>>
 
-export function averageAndMax(name: string, { average, max }: Summary): MetricValues {
+export function averageAndMax(name: string, { average, max }: SeriesSummary): MetricValues {
   return { [`${name}-avg`]: average, [`${name}-max`]: max }
 }
 

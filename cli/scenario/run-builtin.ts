@@ -4,7 +4,7 @@ import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import {
   formatTestCases,
   toControlCase,
-  type TestCase,
+  type JUnitTestCase,
 } from '../../scenarios/chaos/report-junit.ts'
 import { formatControl } from '../../scenarios/chaos/internal.ts'
 import {
@@ -25,10 +25,10 @@ import {
   type CatalogueEntry,
   type ControlResult,
   type PlanScenario,
-  type Program,
+  type ProgramScenario,
   type RunChoice,
   type RunFlags,
-  type RunOptions as ParsedOptions,
+  type CatalogueRunOptions as ParsedOptions,
   type SeedResult,
 } from '../../scenarios/catalogue/index.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
@@ -98,7 +98,10 @@ function startingWith(text: string, names: readonly string[]): string {
   return names.find((name) => name.startsWith(text)) ?? text
 }
 
-async function runAs(scenario: CatalogueEntry, options: RunOptions): Promise<readonly TestCase[]> {
+async function runAs(
+  scenario: CatalogueEntry,
+  options: RunOptions,
+): Promise<readonly JUnitTestCase[]> {
   if (options.negativeControls) return runControls(scenario, options)
   if (options.seeds.first !== options.seeds.last) return runMany(scenario, options)
   const result = await runSeed(scenario, choiceOf(options), options)
@@ -115,7 +118,7 @@ async function runSeed(
 ): Promise<SeedResult> {
   const { mode, records, seeds, json, isJittered, verbose = false } = options
   const isSingle = seeds.first === seeds.last
-  const run = async (program: Promise<Program>): Promise<SeedResult> =>
+  const run = async (program: Promise<ProgramScenario>): Promise<SeedResult> =>
     runProgram(scenario, await program, choice, (line) => {
       if (isSingle && !json) process.stdout.write(`${line}\n`)
     })
@@ -132,9 +135,9 @@ async function runSeed(
 async function runMany(
   scenario: CatalogueEntry,
   options: RunOptions,
-): Promise<readonly TestCase[]> {
+): Promise<readonly JUnitTestCase[]> {
   const { first, last } = options.seeds
-  const cases: TestCase[] = []
+  const cases: JUnitTestCase[] = []
   const failures: Pick<SeedResult, 'seed' | 'broken' | 'reason'>[] = []
   const warnings = new Set<string>()
   for (let seed = first; seed <= last; seed += 1) {
@@ -176,14 +179,14 @@ async function runMany(
 async function runControls(
   scenario: CatalogueEntry,
   options: RunOptions,
-): Promise<readonly TestCase[]> {
+): Promise<readonly JUnitTestCase[]> {
   warnOfIgnoredFlags(options)
   const running =
     'plan' in scenario
       ? runPlanControls(scenario, options)
       : await runProgramControls(scenario, await scenario.program(), choiceOf(options))
   const results: ControlResult[] = []
-  const cases: TestCase[] = []
+  const cases: JUnitTestCase[] = []
   for await (const result of running) {
     results.push(result)
     cases.push(toControlCase(result, result))

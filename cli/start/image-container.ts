@@ -3,13 +3,13 @@ import { EngineSocket } from '../../containers/docker/engine-socket.ts'
 import { nodeReadyLines } from '../../containers/images/ready-lines.ts'
 import type { Cluster } from '../../fixture/index.ts'
 import { temporaryDirectory } from '../../src/real/data-directory.ts'
-import type { Service } from './serve.ts'
+import type { ReadyService } from './serve.ts'
 
 export async function asContainer(
-  service: Service,
+  service: ReadyService,
   cluster: Cluster,
   image: string,
-): Promise<Service> {
+): Promise<ReadyService> {
   const socket = new EngineSocket(async () => {
     const { createEngine } = await import('../compose/run-containers.ts')
     const engine = createEngine({}, temporaryDirectory())

@@ -2,9 +2,9 @@ import { KafketteError } from '../../src/base/errors.ts'
 import { TOKEN_VARIABLE } from '../../src/base/http-options.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { Started } from './launch.ts'
-import type { Service } from './serve.ts'
+import type { ReadyService } from './serve.ts'
 
-export function serviceOf(started: Started): Service {
+export function serviceOf(started: Started): ReadyService {
   const { cluster, control, containerServers, token } = started
   return {
     ready: readyFields(started),

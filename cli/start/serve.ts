@@ -30,7 +30,7 @@ export interface CommandResult {
 }
 
 /** Servers that are ready for clients. */
-export interface Service extends Announcement, Diagnosable {
+export interface ReadyService extends Announcement, Diagnosable {
   /** Variables that a command gets, but that are never written to a file or printed. */
   readonly secretEnv?: Readonly<Record<string, string>>
   /** Resolves if the servers end by themselves. */
@@ -40,7 +40,7 @@ export interface Service extends Announcement, Diagnosable {
 }
 
 /** Must leave nothing running if it rejects, which it does when the signal aborts. */
-type StartService = (signal: AbortSignal) => Promise<Service>
+type StartService = (signal: AbortSignal) => Promise<ReadyService>
 
 export function addServeOptions(command: Command): Command {
   return command
@@ -123,7 +123,7 @@ function checkFlags(
 }
 
 async function runUntilShutdown(
-  { ready, env, banner, failure }: Service,
+  { ready, env, banner, failure }: ReadyService,
   stop: StopRequest,
   isJson: boolean,
   detached: DetachedCluster | null,
@@ -142,7 +142,7 @@ async function runUntilShutdown(
 /** The command owns standard output and the exit code, unless a report follows it. */
 async function runCommand(
   command: readonly string[],
-  service: Service,
+  service: ReadyService,
   stop: StopRequest,
   isJson: boolean,
 ): Promise<void> {
@@ -162,7 +162,7 @@ async function runCommand(
 }
 
 async function printDiagnosis(
-  diagnose: Service['diagnose'],
+  diagnose: ReadyService['diagnose'],
   [program = '']: readonly string[],
 ): Promise<void> {
   // The name goes into the trace, and the arguments may contain credentials.

@@ -1,7 +1,7 @@
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Admin, StreamsAssignment, StreamsGroupDescription } from '../../src/client/index.ts'
-import { table, type Column } from '../columns.ts'
+import { table, type TextColumn } from '../columns.ts'
 import { knownEpoch } from '../consumer-groups/offset-table.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
@@ -93,7 +93,7 @@ async function offsetTable(
   ])
 }
 
-function targetEpochColumn({ assignmentEpoch }: StreamsGroupDescription): Column<unknown> {
+function targetEpochColumn({ assignmentEpoch }: StreamsGroupDescription): TextColumn<unknown> {
   return { title: 'TARGET-ASSIGNMENT-EPOCH', minWidth: 25, cell: () => assignmentEpoch }
 }
 

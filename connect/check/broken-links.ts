@@ -9,7 +9,7 @@ import type { Pipeline } from './pipeline.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { outputsOf } from './sample-runs.ts'
 import { topicsOf } from './sink-topics.ts'
-import { firstError, type Trace, type Written } from './trace-types.ts'
+import { firstError, type RecordTrace, type TopicRecord } from './trace-types.ts'
 
 const HISTORY_TOPIC = 'schema.history.internal.kafka.topic'
 
@@ -17,7 +17,7 @@ const HISTORY_TOPIC = 'schema.history.internal.kafka.topic'
 export function checkLinks(
   pipeline: Pipeline,
   sinks: readonly CheckedConnector[],
-  runs: readonly (readonly Trace[])[],
+  runs: readonly (readonly RecordTrace[])[],
 ): void {
   // A pattern ignores case, so it does not show how its table is spelled.
   const outputs = new Set(runs.flatMap(outputsOf).map((topic) => topic.toLowerCase()))
@@ -58,7 +58,7 @@ export function checkSharedTopics(
 ): void {
   const setting = 'value.converter'
   const named = new Set(sinks.flatMap(topicsOf).map(({ topic }) => topic))
-  const writers = new Map<string, Written>()
+  const writers = new Map<string, TopicRecord>()
 
   for (const { entry, best, isRealistic } of runs) {
     const written = best.traces[0]?.written ?? null
@@ -88,11 +88,11 @@ export function checkSharedTopics(
 export function checkDeletes(
   sink: CheckedConnector,
   { deleteSetting: setting, appliesDeleteEvents = false }: SinkPreview,
-  runs: readonly (readonly Trace[])[],
+  runs: readonly (readonly RecordTrace[])[],
 ): void {
   if (setting === undefined) return
 
-  const isDelete = ({ kind, steps }: Trace): boolean => {
+  const isDelete = ({ kind, steps }: RecordTrace): boolean => {
     const record = steps.at(-2)?.record
     return (
       record?.value === null || (appliesDeleteEvents && kind === 'delete' && hasEnvelope(record))
@@ -122,7 +122,7 @@ function hasEnvelope(record: ConnectRecord | undefined): boolean {
   )
 }
 
-function reachesSink({ steps }: Trace): boolean {
+function reachesSink({ steps }: RecordTrace): boolean {
   return steps.at(-1)?.stage === 'connector'
 }
 

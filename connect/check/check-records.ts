@@ -4,9 +4,9 @@ import type { CheckedConnector } from './checked-connector.ts'
 import { DEFAULT_TOPIC } from './fallback-preview.ts'
 import { isOpaque, judgeGenerated, type GeneratedRun } from './generated-problems.ts'
 import { checkFilters } from './idle-filters.ts'
-import { Pipeline, type Entry } from './pipeline.ts'
+import { Pipeline, type SampleEntry } from './pipeline.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import { reportObservations, type Observation } from './record-findings.ts'
+import { reportObservations, type RecordObservation } from './record-findings.ts'
 import { listServerNeeds, reportGaps, reportUnreadSource } from './record-gaps.ts'
 import { scopeOf, searchRows, type SearchResult } from './row-search.ts'
 import type { SampleRecord } from './sample-records.ts'
@@ -14,7 +14,7 @@ import { runSamples, SAMPLE_SCOPE, type SampleRun } from './sample-runs.ts'
 import { checkClaims } from './shared-resources.ts'
 import { checkSubscription, topicsOf } from './sink-topics.ts'
 import { searchSources } from './source-inputs.ts'
-import { problemsOf, type Trace, type TraceStep } from './trace-types.ts'
+import { problemsOf, type RecordTrace, type TraceStep } from './trace-types.ts'
 
 export interface RecordResult {
   /** The steps of each sample that reached the connector, and then of the records that it causes. */
@@ -132,11 +132,15 @@ async function observe(
   pipeline: Pipeline,
   generated: readonly GeneratedRun[],
   sampleRuns: readonly SampleRun[],
-): Promise<readonly Observation[]> {
+): Promise<readonly RecordObservation[]> {
   const observations = sampleRuns
     .flatMap(({ traces }) => traces)
     .flatMap((trace) =>
-      problemsOf(trace).map((problem): Observation => ({ trace, problem, evidence: 'sample' })),
+      problemsOf(trace).map((problem): RecordObservation => ({
+        trace,
+        problem,
+        evidence: 'sample',
+      })),
     )
 
   for (const run of generated) {
@@ -146,8 +150,11 @@ async function observe(
 }
 
 /** The traces of the samples that have passed the connector and the topic of an entry. */
-function runsAt(runs: readonly SampleRun[], entry: Entry): readonly (readonly Trace[])[] {
-  const isAtEntry = (trace: Trace, run: SampleRun): boolean => {
+function runsAt(
+  runs: readonly SampleRun[],
+  entry: SampleEntry,
+): readonly (readonly RecordTrace[])[] {
+  const isAtEntry = (trace: RecordTrace, run: SampleRun): boolean => {
     if (trace.connector !== entry.connector) return false
     if (entry.connector.plugin.kind === 'source') return run.entry.topic === entry.topic
     return entry.isAssumed || (trace.written?.stored.topic ?? run.entry.topic) === entry.topic
@@ -159,8 +166,8 @@ function runsAt(runs: readonly SampleRun[], entry: Entry): readonly (readonly Tr
 }
 
 function groupTraces(
-  runs: readonly { readonly traces: readonly Trace[] }[],
-): ReadonlyMap<CheckedConnector, readonly Trace[]> {
+  runs: readonly { readonly traces: readonly RecordTrace[] }[],
+): ReadonlyMap<CheckedConnector, readonly RecordTrace[]> {
   return Map.groupBy(
     runs.flatMap(({ traces }) => traces),
     ({ connector }) => connector,
@@ -168,7 +175,7 @@ function groupTraces(
 }
 
 /** The samples come first, so that they keep their positions in a JSON report. */
-async function showTraces(traces: readonly Trace[]): Promise<RecordResult['records']> {
+async function showTraces(traces: readonly RecordTrace[]): Promise<RecordResult['records']> {
   const records: TraceStep[][] = []
   for (const trace of traces.toSorted((a, b) => Number(b.isMain) - Number(a.isMain))) {
     const steps: TraceStep[] = []

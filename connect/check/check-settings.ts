@@ -7,7 +7,7 @@ import {
   resolveConnector,
   type CheckedConnector,
 } from './checked-connector.ts'
-import type { Findings } from './findings.ts'
+import type { ConnectorFindings } from './findings.ts'
 import type { PluginJars } from './jars/plugin-jars.ts'
 import type { OfflineWorker } from './offline-worker.ts'
 import { checkNames } from './setting-names.ts'
@@ -25,7 +25,7 @@ export interface ProductionOptions {
 export async function checkSettings(
   definition: ConnectorDefinition,
   worker: OfflineWorker,
-  findings: Findings,
+  findings: ConnectorFindings,
   { jars, debeziumVersion }: ProductionOptions,
 ): Promise<CheckedConnector | null> {
   let resolved = await resolveConnector(definition, worker, findings)

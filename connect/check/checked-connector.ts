@@ -11,7 +11,7 @@ import { collectSecrets } from '../config/connector-secrets.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { selectConverter } from '../runtime/task-plugins.ts'
-import type { Findings } from './findings.ts'
+import type { ConnectorFindings } from './findings.ts'
 import type { JarResult } from './jars/plugin-jars.ts'
 import { resolveOffline, type OfflineWorker } from './offline-worker.ts'
 import { hasPlaceholder, hasTemplateVariable } from './placeholders.ts'
@@ -39,7 +39,7 @@ export interface Component {
   readonly settings: Properties
 }
 
-export interface Converter extends Component {
+export interface CheckedConverter extends Component {
   readonly isInherited: boolean
 }
 
@@ -50,7 +50,7 @@ export interface Aliased extends Component {
 export interface ResolvedConnector {
   readonly definition: ConnectorDefinition
   readonly worker: OfflineWorker
-  readonly findings: Findings
+  readonly findings: ConnectorFindings
   /**
    * With the values of the references that could be resolved. The settings of an older Debezium
    * are replaced by their current equivalents.
@@ -67,7 +67,7 @@ export interface ResolvedConnector {
 export interface CheckedConnector extends ResolvedConnector {
   readonly plugins: Plugins
   readonly plugin: ConnectorPlugin
-  readonly converters: Readonly<Record<ConverterName, Converter>>
+  readonly converters: Readonly<Record<ConverterName, CheckedConverter>>
   readonly transforms: readonly Aliased[]
   readonly predicates: readonly Aliased[]
   /** Collects the classes that reject settings in Kafkette which their jars do not reject. */
@@ -77,7 +77,7 @@ export interface CheckedConnector extends ResolvedConnector {
 export async function resolveConnector(
   definition: ConnectorDefinition,
   worker: OfflineWorker,
-  findings: Findings,
+  findings: ConnectorFindings,
 ): Promise<ResolvedConnector> {
   const { config, format } = definition
   // The URL of `PUT /connectors/NAME/config` has the name.
@@ -111,7 +111,7 @@ export function prepareConnector(
     return null
   }
 
-  const converterOf = (setting: ConverterName): Converter => {
+  const converterOf = (setting: ConverterName): CheckedConverter => {
     const { className: selected, settings } = selectConverter(worker.config, properties, setting)
     const found = plugins.lookUp(['converter', 'header-converter'], selected)
     const isInherited = (properties[setting] ?? '').trim() === ''

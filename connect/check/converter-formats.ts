@@ -1,10 +1,10 @@
 import { simpleName } from '../plugins/plugins.ts'
-import type { CheckedConnector, Converter } from './checked-connector.ts'
+import type { CheckedConnector, CheckedConverter } from './checked-connector.ts'
 import { isStandIn } from './stand-ins.ts'
 
 export const SIDES = ['key', 'value'] as const
 
-export type Side = (typeof SIDES)[number]
+export type RecordSide = (typeof SIDES)[number]
 
 /** How a converter represents data in a topic. */
 export type Format =
@@ -16,7 +16,7 @@ export type Format =
   | 'registry'
   | 'unknown'
 
-export function formatOf({ plugin, settings }: Converter): Format {
+export function formatOf({ plugin, settings }: CheckedConverter): Format {
   if (plugin === null || isStandIn(plugin)) return 'unknown'
   const name = plugin.className.replace(/^org\.apache\.kafka\.connect\.\w+\./, '')
   if (name === 'JsonConverter') {
@@ -29,7 +29,10 @@ export function formatOf({ plugin, settings }: Converter): Format {
   return name.startsWith('io.confluent.connect.') ? 'registry' : 'unknown'
 }
 
-export function describeConverter({ worker }: CheckedConnector, converter: Converter): string {
+export function describeConverter(
+  { worker }: CheckedConnector,
+  converter: CheckedConverter,
+): string {
   const { plugin, setting, isInherited } = converter
   const format = formatOf(converter)
   const schemas = format.startsWith('json') ? ` with schemas.enable=${format !== 'json'}` : ''

@@ -2,11 +2,11 @@
 import { Struct } from '../api/data/struct.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import type { PreviewWrite } from '../api/preview.ts'
-import type { Converter, ConverterName } from './checked-connector.ts'
+import type { CheckedConverter, ConverterName } from './checked-connector.ts'
 import { describeConverter, formatOf, SIDES } from './converter-formats.ts'
 import { checkDecimals, checkNulls } from './data-changes.ts'
 import type { OfflineTask } from './offline-task.ts'
-import type { Problem, Trace, Written } from './trace-types.ts'
+import type { Problem, RecordTrace, TopicRecord } from './trace-types.ts'
 
 /** The index of the step in which a sink's converters run. */
 const SINK_CONVERTERS = 1
@@ -42,7 +42,7 @@ export function checkWriting(task: OfflineTask, record: ConnectRecord, value: Bu
 }
 
 /** The sink's converters have turned `written` into `record`. */
-export function checkReading(task: OfflineTask, written: Written, record: ConnectRecord): void {
+export function checkReading(task: OfflineTask, written: TopicRecord, record: ConnectRecord): void {
   checkNulls(task, task.connector.converters['value.converter'], written.record.value, record.value)
 
   for (const side of SIDES.filter((each) => written.stored[each] !== null)) {
@@ -64,7 +64,7 @@ export function checkReading(task: OfflineTask, written: Written, record: Connec
 export function checkKeyUse(
   task: OfflineTask,
   storedKey: Buffer | null,
-  written: Written | null,
+  written: TopicRecord | null,
   writes: readonly PreviewWrite[],
 ): void {
   const setting = 'key.converter'
@@ -85,14 +85,14 @@ export function checkKeyUse(
   task.report('doubtful', setting, `${setting}: ${describeWriter(written, setting)}, but ${result}`)
 }
 
-export function describeWriter({ source, stored }: Written, setting: ConverterName): string {
+export function describeWriter({ source, stored }: TopicRecord, setting: ConverterName): string {
   const { name, path, line, lines } = source.definition
   const converter = describeConverter(source, source.converters[setting])
   const topic = source.redactor.redact(stored.topic)
   return `"${name || path}" (${path}:${lines.get(setting) ?? line}) writes the topic ${topic} with ${converter}`
 }
 
-function findChange(writer: Converter, reader: Converter): string | null {
+function findChange(writer: CheckedConverter, reader: CheckedConverter): string | null {
   const from = formatOf(writer)
   const to = formatOf(reader)
 
@@ -107,8 +107,8 @@ function findChange(writer: Converter, reader: Converter): string | null {
   return isMisread ? 'the sink reads the bytes as another type' : null
 }
 
-function differInRegistry(writer: Converter, reader: Converter): boolean {
-  const urlOf = ({ settings }: Converter): string | undefined =>
+function differInRegistry(writer: CheckedConverter, reader: CheckedConverter): boolean {
+  const urlOf = ({ settings }: CheckedConverter): string | undefined =>
     settings['schema.registry.url']?.trim().replace(/\/$/, '')
 
   const useRegistry = formatOf(writer) === 'registry' && formatOf(reader) === 'registry'
@@ -116,7 +116,7 @@ function differInRegistry(writer: Converter, reader: Converter): boolean {
 }
 
 /** Whether the converters of a source and a sink disagree, whatever the data is. */
-export function concernsFormats(trace: Trace, problem: Problem): boolean {
+export function concernsFormats(trace: RecordTrace, problem: Problem): boolean {
   return (
     isInSinkConverter(trace, problem) &&
     trace.written !== null &&
@@ -124,12 +124,15 @@ export function concernsFormats(trace: Trace, problem: Problem): boolean {
   )
 }
 
-export function isInSinkConverter({ connector }: Trace, { step }: Problem): boolean {
+export function isInSinkConverter({ connector }: RecordTrace, { step }: Problem): boolean {
   return connector.plugin.kind === 'sink' && step === SINK_CONVERTERS
 }
 
 /** Bytes can hold any format, and a string any JSON. */
-export function hasUnknownContent({ connector, written }: Trace, { setting }: Problem): boolean {
+export function hasUnknownContent(
+  { connector, written }: RecordTrace,
+  { setting }: Problem,
+): boolean {
   if (written === null || (setting !== 'key.converter' && setting !== 'value.converter'))
     return false
 

@@ -5,7 +5,7 @@ import type { SchemaAndValue } from '../api/data/value.ts'
 import type { PreviewRecord, PreviewSample, SourcePreview } from '../api/preview.ts'
 import { sourceRecord } from '../api/source-record.ts'
 import type { CheckedConnector } from './checked-connector.ts'
-import { formatOf, type Side } from './converter-formats.ts'
+import { formatOf, type RecordSide } from './converter-formats.ts'
 
 export const DEFAULT_TOPIC = 'sample'
 
@@ -25,7 +25,7 @@ export function emitUnchanged(
   sample: PreviewSample,
 ): PreviewRecord {
   // A source that works with ByteArrayConverter and no transform can only emit bytes.
-  const dataOf = (side: Side): SchemaAndValue =>
+  const dataOf = (side: RecordSide): SchemaAndValue =>
     transforms.length === 0 && formatOf(converters[`${side}.converter`]) === 'bytes'
       ? { schema: optionalSchema('BYTES'), value: sample.bytes?.[side] ?? null }
       : sample[side]

@@ -31,7 +31,7 @@ const SEVERITIES = {
 
 export type FindingKind = keyof typeof SEVERITIES
 
-export interface Finding {
+export interface ConnectorFinding {
   readonly severity: Severity
   readonly kind: FindingKind
   readonly file: string
@@ -59,10 +59,10 @@ interface Details {
 }
 
 /** Collects the findings of one connector or worker. */
-export class Findings {
+export class ConnectorFindings {
   readonly #source: LocatedSettings
   readonly #options: FindingOptions
-  readonly #all = new Map<string, Finding>()
+  readonly #all = new Map<string, ConnectorFinding>()
   readonly #writtenNames = new Map<string, string>()
 
   constructor(source: LocatedSettings, options: FindingOptions) {
@@ -95,12 +95,12 @@ export class Findings {
     return this.#writtenNames.get(current) ?? current
   }
 
-  has(test: (finding: Finding) => boolean): boolean {
+  has(test: (finding: ConnectorFinding) => boolean): boolean {
     return [...this.#all.values()].some(test)
   }
 
   /** In the order of the file. */
-  list(): readonly Finding[] {
+  list(): readonly ConnectorFinding[] {
     return [...this.#all.values()].sort((a, b) => (a.line ?? 0) - (b.line ?? 0))
   }
 

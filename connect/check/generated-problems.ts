@@ -1,17 +1,17 @@
 // Decides what a problem of a generated row says about the user's records.
 import { formatOf } from './converter-formats.ts'
 import { concernsFormats, hasUnknownContent, isInSinkConverter } from './converter-problems.ts'
-import { fieldNamesOf, toSample, type Row } from './generated-rows.ts'
-import type { Entry, Pipeline } from './pipeline.ts'
-import { mentionedIn, type Observation } from './record-findings.ts'
+import { fieldNamesOf, toSample, type GeneratedRow } from './generated-rows.ts'
+import type { SampleEntry, Pipeline } from './pipeline.ts'
+import { mentionedIn, type RecordObservation } from './record-findings.ts'
 import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
-import { problemsOf, type Problem, type Trace } from './trace-types.ts'
+import { problemsOf, type Problem, type RecordTrace } from './trace-types.ts'
 
 /** These kinds of record have none of a row's fields. */
 const ROWLESS_KINDS = new Set(['heartbeat', 'schema change', 'signal', 'transaction metadata'])
 
 export interface GeneratedRun extends SearchResult {
-  readonly entry: Entry
+  readonly entry: SampleEntry
   /** Whether the entry's records are like the real ones, apart from their fields. */
   readonly isRealistic: boolean
 }
@@ -20,12 +20,12 @@ export interface GeneratedRun extends SearchResult {
 export async function judgeGenerated(
   pipeline: Pipeline,
   run: GeneratedRun,
-  sampleRuns: readonly (readonly Trace[])[],
-): Promise<readonly Observation[]> {
+  sampleRuns: readonly (readonly RecordTrace[])[],
+): Promise<readonly RecordObservation[]> {
   const { entry, best, others, isRealistic } = run
   const runs = [...(others ?? []).map(({ traces }) => traces), ...sampleRuns]
 
-  const observations: Observation[] = []
+  const observations: RecordObservation[] = []
   for (const trace of best.traces) {
     const task = await pipeline.taskOf(trace.connector, scopeOf(best.row))
     const hasEvent = task.sink?.readsEvents === true && trace.kind === 'insert'
@@ -50,16 +50,16 @@ export async function judgeGenerated(
 }
 
 /** Whether a sink's source passes bytes on, so that the real format of the topic is not known. */
-export function isOpaque({ connector, written }: Trace): boolean {
+export function isOpaque({ connector, written }: RecordTrace): boolean {
   if (connector.plugin.kind === 'source' || written === null) return false
   return formatOf(written.source.converters['value.converter']) === 'bytes'
 }
 
 function evidenceOf(
   { best, others }: SearchResult,
-  trace: Trace,
+  trace: RecordTrace,
   problem: Problem,
-): Observation['evidence'] {
+): RecordObservation['evidence'] {
   const { connector, steps, isMain } = trace
   const retyped = others?.filter(({ isRetyped }) => isRetyped)
   const varies = retyped?.some(({ traces }) => compareAt(trace, problem, traces) === 'differs')
@@ -90,10 +90,10 @@ function evidenceOf(
 
 /** For a step that has rejected every similar row with the same error. */
 function evidenceOfFailure(
-  { fields, form }: Row,
-  trace: Trace,
+  { fields, form }: GeneratedRow,
+  trace: RecordTrace,
   problem: Problem,
-): Observation['evidence'] {
+): RecordObservation['evidence'] {
   const { connector, steps, written } = trace
 
   // The search may have got past an earlier step with a structure that no real record has.
@@ -115,7 +115,7 @@ function evidenceOfFailure(
 async function compareFormats(
   pipeline: Pipeline,
   { entry, best }: GeneratedRun,
-): Promise<readonly Observation[]> {
+): Promise<readonly RecordObservation[]> {
   const options = {
     isMainOnly: true,
     scope: `bypassed ${scopeOf(best.row)}`,
@@ -126,6 +126,6 @@ async function compareFormats(
   return traces.flatMap((trace) =>
     problemsOf(trace)
       .filter((problem) => concernsFormats(trace, problem))
-      .map((problem): Observation => ({ trace, problem, evidence: 'every row' })),
+      .map((problem): RecordObservation => ({ trace, problem, evidence: 'every row' })),
   )
 }

@@ -18,7 +18,7 @@ const FIELD_TYPES = [...TYPES, 'long'] as const
 
 type FieldType = (typeof FIELD_TYPES)[number]
 
-export interface Row {
+export interface GeneratedRow {
   readonly fields: readonly (readonly [name: string, type: FieldType])[]
   /** A sink without a source may also get Debezium's events, headers, and keys that are not structs. */
   readonly form: 'row' | 'change event' | 'document event'
@@ -27,12 +27,12 @@ export interface Row {
 }
 
 export interface Variant {
-  readonly row: Row
+  readonly row: GeneratedRow
   /** Only numbers and strings were exchanged, so another error shows that the types matter. */
   readonly isRetyped: boolean
 }
 
-export const BARE_ROW: Row = {
+export const BARE_ROW: GeneratedRow = {
   fields: [[OWN_FIELD, 'number']],
   form: 'row',
   hasStructKey: true,
@@ -58,13 +58,13 @@ function fieldSettingsOf({ plugin, settings }: Component): readonly string[] {
     .map(({ name, defaultValue }) => settings[name] ?? String(defaultValue ?? ''))
 }
 
-export function withFields(row: Row, names: readonly string[]): Row {
+export function withFields(row: GeneratedRow, names: readonly string[]): GeneratedRow {
   const added = names.map((name) => [name, 'number'] as const)
   return { ...row, fields: [...row.fields, ...added].slice(0, MAX_FIELDS) }
 }
 
 /** Rows that differ from `row` in the type of all their fields. */
-export function retypedRows(row: Row): readonly Variant[] {
+export function retypedRows(row: GeneratedRow): readonly Variant[] {
   return TYPES.filter((type) => row.fields.some(([, own]) => own !== type)).map((type) => ({
     row: { ...row, fields: row.fields.map(([name]) => [name, type]) },
     isRetyped: type !== 'struct',
@@ -72,7 +72,7 @@ export function retypedRows(row: Row): readonly Variant[] {
 }
 
 /** Rows that differ from `row` in one field, and the row without any named field. */
-export function editedRows(row: Row): readonly Variant[] {
+export function editedRows(row: GeneratedRow): readonly Variant[] {
   const { fields } = row
   const edited = fields.flatMap(([name, own], index): Variant[] => {
     if (name === OWN_FIELD) return []
@@ -88,8 +88,8 @@ export function editedRows(row: Row): readonly Variant[] {
 }
 
 /** The other records that a producer could make of the same fields. */
-export function otherForms(row: Row): readonly Variant[] {
-  const rows: readonly Row[] = [
+export function otherForms(row: GeneratedRow): readonly Variant[] {
+  const rows: readonly GeneratedRow[] = [
     { ...row, hasStructKey: !row.hasStructKey },
     { ...row, hasHeaders: !row.hasHeaders },
     { ...row, form: 'change event' },
@@ -98,7 +98,7 @@ export function otherForms(row: Row): readonly Variant[] {
   return rows.map((each) => ({ row: each, isRetyped: false }))
 }
 
-export function toSample({ fields, form, hasStructKey, hasHeaders }: Row): SampleRecord {
+export function toSample({ fields, form, hasStructKey, hasHeaders }: GeneratedRow): SampleRecord {
   const values = {
     number: 1,
     long: DEFAULT_TIMESTAMP_MS,

@@ -8,7 +8,7 @@ import type { Aliased, CheckedConnector } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { predicateOf } from './record-trace.ts'
 import { canMatchTopic } from './sink-topics.ts'
-import type { Step, Trace } from './trace-types.ts'
+import type { RecordTraceStep, RecordTrace } from './trace-types.ts'
 
 const MAX_LISTED_TOPICS = 3
 const ANY_TOPIC = '.*'
@@ -21,12 +21,12 @@ const FIELD_SETTINGS = new Map([
 
 /** One record at one transform. */
 interface Visit {
-  readonly trace: Trace
+  readonly trace: RecordTrace
   readonly before: ConnectRecord
-  readonly step: Step
+  readonly step: RecordTraceStep
 }
 
-export interface Coverage {
+export interface SampleCoverage {
   /** The traces cover every topic of the connector. */
   readonly hasAllTopics: boolean
   /** No field that the settings name was left out of a generated row. */
@@ -36,8 +36,8 @@ export interface Coverage {
 
 export function checkFilters(
   connector: CheckedConnector,
-  traces: readonly Trace[],
-  { hasAllTopics, hasAllFields, hasOnlySamples }: Coverage,
+  traces: readonly RecordTrace[],
+  { hasAllTopics, hasAllFields, hasOnlySamples }: SampleCoverage,
 ): void {
   let knowsFields = hasAllFields
   let otherTopics = hasAllTopics ? null : possibleTopics(connector, traces)
@@ -64,7 +64,7 @@ export function checkFilters(
 /** A pattern for the topics of the connector's data. */
 function possibleTopics(
   { plugin, properties }: CheckedConnector,
-  traces: readonly Trace[],
+  traces: readonly RecordTrace[],
 ): string {
   if (plugin.kind === 'sink') return properties['topics.regex']?.trim() || ANY_TOPIC
 
@@ -154,7 +154,7 @@ function checkDrops(
   }
 }
 
-function visitOf(trace: Trace, { alias }: Aliased): Visit | null {
+function visitOf(trace: RecordTrace, { alias }: Aliased): Visit | null {
   const index = trace.steps.findIndex((each) => each.alias === alias)
   const step = trace.steps[index]
   const before = trace.steps[index - 1]?.record
@@ -162,7 +162,7 @@ function visitOf(trace: Trace, { alias }: Aliased): Visit | null {
 }
 
 /** Whether the record fails before it has passed the transform. */
-function stopsBy(trace: Trace, transform: Aliased): boolean {
+function stopsBy(trace: RecordTrace, transform: Aliased): boolean {
   const step = visitOf(trace, transform)?.step ?? trace.steps.at(-1)
   return step?.outcome === 'failed' || step?.outcome === 'unchecked'
 }

@@ -11,13 +11,13 @@ import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { loadPlugins } from '../main/plugin-path.ts'
 import { checkSettings, type ProductionOptions } from './check-settings.ts'
 import type { CheckedConnector } from './checked-connector.ts'
-import { Findings, type Finding, type FindingOptions } from './findings.ts'
+import { ConnectorFindings, type ConnectorFinding, type FindingOptions } from './findings.ts'
 import { checkRecords, type RecordResult } from './check-records.ts'
 import { createOfflineWorker, requireRelevant, type OfflineWorker } from './offline-worker.ts'
 import { hideProvidedValues } from './provided-values.ts'
 import type { SampleRecord } from './sample-records.ts'
 
-export type { Finding } from './findings.ts'
+export type { ConnectorFinding } from './findings.ts'
 export type { TraceStep } from './trace-types.ts'
 export type { DataView, RecordView } from './record-views.ts'
 export { parseSamples } from './sample-records.ts'
@@ -46,23 +46,23 @@ export interface CheckOptions extends ProductionOptions {
 }
 
 /** `incomplete`: there is no error, but something was not checked. */
-export type Verdict = 'passed' | 'failed' | 'incomplete'
+export type ConnectorVerdict = 'passed' | 'failed' | 'incomplete'
 
 export interface ConnectorResult extends RecordResult {
   readonly name: string | null
   readonly class: string | null
   readonly file: string
   readonly line: number
-  readonly verdict: Verdict
-  readonly findings: readonly Finding[]
+  readonly verdict: ConnectorVerdict
+  readonly findings: readonly ConnectorFinding[]
 }
 
 export interface CheckReport {
-  readonly verdict: Verdict
+  readonly verdict: ConnectorVerdict
   readonly strict: boolean
   readonly connectors: readonly ConnectorResult[]
   /** The findings that belong to a file or a worker instead of a connector. */
-  readonly findings: readonly Finding[]
+  readonly findings: readonly ConnectorFinding[]
 }
 
 /** Rejects with `ConfigError` if the options are invalid, or if the files have no connector. */
@@ -72,12 +72,12 @@ export async function checkConnectorFiles(
 ): Promise<CheckReport> {
   const { strict = true, samples = [] } = options
   const policy = { strict, isAllowed: matcherOf(options.allowed ?? []) }
-  const general: Finding[] = []
+  const general: ConnectorFinding[] = []
   const { definitions, resources } = await readFiles(paths, general)
   const workerOf = await createWorkers(resources, options, policy, general)
   const all = definitions.map((definition) => ({
     definition,
-    findings: new Findings(definition, policy),
+    findings: new ConnectorFindings(definition, policy),
     connector: null as CheckedConnector | null,
   }))
   for (const each of all) {
@@ -133,7 +133,7 @@ export async function checkConnector(
     : {}
   const worker = { ...offline, config: { ...offline.config, converterDefaults } }
 
-  const findings = new Findings(definition, { strict: true, isAllowed: () => false })
+  const findings = new ConnectorFindings(definition, { strict: true, isAllowed: () => false })
   const connector = await checkSettings(definition, worker, findings, {})
   const records = connector && (await checkRecords([connector], [], registry)).get(connector)
 
@@ -143,7 +143,7 @@ export async function checkConnector(
 
 async function readFiles(
   paths: readonly string[],
-  general: Finding[],
+  general: ConnectorFinding[],
 ): Promise<{ definitions: ConnectorDefinition[]; resources: LocatedSettings[] }> {
   const [definitions, resources]: [ConnectorDefinition[], LocatedSettings[]] = [[], []]
   for (const file of new Set(paths)) {
@@ -172,7 +172,7 @@ async function createWorkers(
   resources: readonly LocatedSettings[],
   { worker, workerOverrides = {}, plugins: bundled }: CheckOptions,
   policy: FindingOptions,
-  general: Finding[],
+  general: ConnectorFinding[],
 ): Promise<(connector: ConnectorDefinition) => OfflineWorker> {
   requireRelevant(workerOverrides)
   const { strict } = policy
@@ -189,7 +189,7 @@ async function createWorkers(
   )
   const byName = new Map<string | undefined, OfflineWorker>()
   for (const resource of isComplete ? [] : resources) {
-    const findings = new Findings(resource, policy)
+    const findings = new ConnectorFindings(resource, policy)
     // Strimzi adds config providers of its own, so the resource does not list them all.
     const settings = {
       properties: { ...resource.config, ...workerOverrides },
@@ -222,7 +222,7 @@ function reportSharedNames(connectors: readonly CheckedConnector[]): void {
   }
 }
 
-function verdictOf(findings: readonly Finding[]): Verdict {
+function verdictOf(findings: readonly ConnectorFinding[]): ConnectorVerdict {
   if (findings.some(({ severity }) => severity === 'error')) return 'failed'
   return findings.some(({ severity }) => severity === 'unchecked') ? 'incomplete' : 'passed'
 }

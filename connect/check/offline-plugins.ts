@@ -10,7 +10,7 @@ import {
   lenientConfig,
   type CheckedConnector,
   type Component,
-  type Converter,
+  type CheckedConverter,
 } from './checked-connector.ts'
 
 /** These cannot fail, and cause no warning. */
@@ -108,7 +108,7 @@ export function usesRegistry({ plugin }: Component): boolean {
   return plugin?.config.keys.has(REGISTRY_URL) === true
 }
 
-export function needsRegisteredSchemas(converter: Converter): boolean {
+export function needsRegisteredSchemas(converter: CheckedConverter): boolean {
   return (
     usesRegistry(converter) &&
     converter.settings['auto.register.schemas']?.trim().toLowerCase() === 'false'

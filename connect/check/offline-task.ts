@@ -7,12 +7,12 @@ import { problemFromError } from '../api/problem-kind.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { closeConverters, type TaskPlugins } from '../runtime/task-plugins.ts'
 import type { CheckedConnector } from './checked-connector.ts'
-import type { Side } from './converter-formats.ts'
+import type { RecordSide } from './converter-formats.ts'
 import { createFallbackPreview } from './fallback-preview.ts'
 import { createAvailablePlugins, createOfflinePlugins } from './offline-plugins.ts'
 import { findSubstitute, hasPlaceholder } from './placeholders.ts'
 import { reportError } from './reported-errors.ts'
-import type { Problem, RecordKind, Trace } from './trace-types.ts'
+import type { Problem, RecordKind, RecordTrace } from './trace-types.ts'
 
 const NAME_LIST = /\.(?:(?:in|ex)clude\.list|(?:white|black)list)$/
 
@@ -31,7 +31,7 @@ export class OfflineTask {
   /** Whether the record code of a related connector runs instead. */
   isApproximated = false
   /** Receives the problems. Until there is a trace, they concern the settings. */
-  #trace: Trace | null = null
+  #trace: RecordTrace | null = null
 
   /** `registry` names an in-memory registry. */
   constructor(connector: CheckedConnector, registry: string) {
@@ -77,7 +77,7 @@ export class OfflineTask {
 
   /** Writes data in the format that the task's converter reads. */
   async serialize(
-    side: Side,
+    side: RecordSide,
     topic: string,
     { schema, value }: SchemaAndValue,
   ): Promise<Buffer | null> {
@@ -97,7 +97,7 @@ export class OfflineTask {
     return await write(plugins).finally(() => closeConverters(plugins))
   }
 
-  startTrace(kind: RecordKind): Trace {
+  startTrace(kind: RecordKind): RecordTrace {
     this.#trace = { ...kind, connector: this.connector, steps: [], problems: [], written: null }
     return this.#trace
   }

@@ -7,14 +7,14 @@ import { RecordTracer } from './record-trace.ts'
 import { serializeSample, toPreviewSample, withSampleMetadata } from './sample-input.ts'
 import { DEFAULT_TIMESTAMP_MS, type SampleRecord } from './sample-records.ts'
 import { subscriptionOf } from './sink-topics.ts'
-import type { RecordKind, Trace, Written } from './trace-types.ts'
+import type { RecordKind, RecordTrace, TopicRecord } from './trace-types.ts'
 
 /** Where a sample enters: an input of a source, or a topic of a sink. */
-export interface Entry extends PreviewInput {
+export interface SampleEntry extends PreviewInput {
   readonly connector: CheckedConnector
 }
 
-export interface RunOptions {
+export interface PipelineOptions {
   /** Runs in one scope share their tasks, so a record meets the tables of the earlier ones. */
   readonly scope: string
   /** A source's transform that fails passes the record on unchanged. */
@@ -63,7 +63,11 @@ export class Pipeline {
   }
 
   /** Rejects if the sample is not valid Connect data, or if a sink's converter cannot write it. */
-  async run(entry: Entry, sample: SampleRecord, options: RunOptions): Promise<readonly Trace[]> {
+  async run(
+    entry: SampleEntry,
+    sample: SampleRecord,
+    options: PipelineOptions,
+  ): Promise<readonly RecordTrace[]> {
     const task = await this.taskOf(entry.connector, options.scope)
     const assume = assumeFor(task, sample)
     if (sample.topic !== entry.topic) assume?.(`the topic is ${entry.topic}`)
@@ -88,8 +92,8 @@ export class Pipeline {
     task: OfflineTask,
     topic: string,
     sample: SampleRecord,
-    options: RunOptions,
-  ): Promise<readonly Trace[]> {
+    options: PipelineOptions,
+  ): Promise<readonly RecordTrace[]> {
     const { bypassesFailures = false, isMainOnly = false, selects } = options
     const assume = assumeFor(task, sample)
     const input = toPreviewSample(task.connector, sample, topic, assume)
@@ -107,7 +111,7 @@ export class Pipeline {
     if (emitted.length > 1)
       assume?.('the further records occur too; their changes and all log positions are made up')
 
-    const traces: Trace[] = []
+    const traces: RecordTrace[] = []
     for (const [index, { record, ...described }] of emitted
       .slice(0, isMainOnly ? 1 : undefined)
       .entries()) {
@@ -132,11 +136,11 @@ export class Pipeline {
   }
 
   async #runSinks(
-    written: Written,
+    written: TopicRecord,
     kind: RecordKind,
-    { scope, selects }: RunOptions,
-  ): Promise<readonly Trace[]> {
-    const traces: Trace[] = []
+    { scope, selects }: PipelineOptions,
+  ): Promise<readonly RecordTrace[]> {
+    const traces: RecordTrace[] = []
     for (const sink of this.readersOf(written.stored.topic)) {
       if (selects?.(sink, kind) === false) continue
 

@@ -5,21 +5,21 @@ import { describeConverters } from './converter-formats.ts'
 import { concernsFormats, describeWriter } from './converter-problems.ts'
 import type { FindingKind } from './findings.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import type { Problem, Trace } from './trace-types.ts'
+import type { Problem, RecordTrace } from './trace-types.ts'
 
 /** The value of such a setting does not change what a connector does with a record. */
 const CONNECTION_SETTING =
   /password|secret|credential|passphrase|private\.key|key\.id|token|user|host|port$|ur[li]\b|servers|connection\.string|ssl|sasl|auth|region|dbname|server\.id|slot\.name|^name$|tasks\.max|\.(?:ms|size)$/
 
-export interface Observation {
-  readonly trace: Trace
+export interface RecordObservation {
+  readonly trace: RecordTrace
   readonly problem: Problem
   /** The records that have the problem: the user's, or generated rows. */
   readonly evidence: 'sample' | 'every row' | 'most rows' | 'one row'
 }
 
 /** Adds one finding for all the records that have the same problem. */
-export function reportObservations(observations: readonly Observation[]): void {
+export function reportObservations(observations: readonly RecordObservation[]): void {
   for (const [connector, own] of Map.groupBy(observations, ({ trace }) => trace.connector)) {
     const groups = Map.groupBy(own, ({ problem }) => `${problem.setting} ${problem.message}`)
 
@@ -51,7 +51,7 @@ const SEVERITY_ORDER: readonly FindingKind[] = [
   'note',
 ]
 
-function kindOf({ trace, problem, evidence }: Observation): FindingKind | null {
+function kindOf({ trace, problem, evidence }: RecordObservation): FindingKind | null {
   const { harm, message } = problem
   const { isMain, isRare = false, connector, written } = trace
   // The plugin has taken an unresolved value for a name.
@@ -78,7 +78,7 @@ function hasUnknownSettings({ properties }: CheckedConnector): boolean {
 }
 
 /** An error of the connector's own code points to the setting that it names, if the file has it. */
-function settingOf({ trace: { connector, steps }, problem }: Observation): string | null {
+function settingOf({ trace: { connector, steps }, problem }: RecordObservation): string | null {
   if (problem.setting !== 'connector.class') return problem.setting
 
   const names = Object.keys(connector.properties).filter((name) => name.includes('.'))
@@ -87,7 +87,7 @@ function settingOf({ trace: { connector, steps }, problem }: Observation): strin
   return mentionedIn(problem, names) ?? (isStructured ? problem.setting : 'value.converter')
 }
 
-function describe(first: Observation, all: readonly Observation[]): string {
+function describe(first: RecordObservation, all: readonly RecordObservation[]): string {
   const { trace, problem, evidence } = first
   const { connector, written } = trace
   const step = trace.steps[problem.step]
@@ -115,7 +115,7 @@ function describe(first: Observation, all: readonly Observation[]): string {
   return sentences.join('. ')
 }
 
-function subjectOf({ trace, evidence }: Observation, traces: readonly Trace[]): string {
+function subjectOf({ trace, evidence }: RecordObservation, traces: readonly RecordTrace[]): string {
   const source = trace.written?.source.definition
   const origin = source === undefined ? '' : ` from "${source.name || source.path}"`
   if (traces.some(({ isMain }) => isMain)) {

@@ -7,13 +7,13 @@ import type { OfflineTask } from './offline-task.ts'
 import type { Pipeline } from './pipeline.ts'
 import { outputsOf } from './sample-runs.ts'
 import { isStandIn } from './stand-ins.ts'
-import type { Trace } from './trace-types.ts'
+import type { RecordTrace } from './trace-types.ts'
 
 /** `sampled` is null if the user gave no sample. */
 export function reportGaps(
   connector: CheckedConnector,
   failure: string | null,
-  sampled: readonly Trace[] | null,
+  sampled: readonly RecordTrace[] | null,
 ): void {
   const { findings, plugin, converters } = connector
   const hasError = findings.has(({ severity }) => severity === 'error')
@@ -55,7 +55,7 @@ export function reportUnreadSource(
   pipeline: Pipeline,
   source: CheckedConnector,
   runs: readonly GeneratedRun[],
-  sampled: readonly Trace[],
+  sampled: readonly RecordTrace[],
 ): void {
   const outputs = outputsOf([...runs.flatMap(({ best }) => best.traces), ...sampled])
   if (outputs.some((topic) => pipeline.readersOf(topic).length > 0)) return

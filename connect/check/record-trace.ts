@@ -7,14 +7,19 @@ import { problemKindOf } from '../api/problem-kind.ts'
 import { simpleName } from '../plugins/plugins.ts'
 import { sinkStages, sinkWork } from '../runtime/sink/sink-pipeline.ts'
 import { sourceStages, sourceWork } from '../runtime/source/source-pipeline.ts'
-import { runStages, StageFailure, type Stage } from '../runtime/stages.ts'
+import { runStages, StageFailure, type ProcessingStage } from '../runtime/stages.ts'
 import {
   componentOf,
   type Aliased,
   type CheckedConnector,
   type Component,
 } from './checked-connector.ts'
-import { describeConverter, describeConverters, formatOf, type Side } from './converter-formats.ts'
+import {
+  describeConverter,
+  describeConverters,
+  formatOf,
+  type RecordSide,
+} from './converter-formats.ts'
 import { checkKeyUse, checkReading, checkWriting } from './converter-problems.ts'
 import { checkDecimals, checkNulls } from './data-changes.ts'
 import { UnavailableError } from './offline-plugins.ts'
@@ -30,12 +35,12 @@ import {
 } from './record-views.ts'
 import { isStandIn } from './stand-ins.ts'
 import { checkTimes } from './time-mistakes.ts'
-import type { RecordKind, Step, Trace, Written } from './trace-types.ts'
+import type { RecordKind, RecordTraceStep, RecordTrace, TopicRecord } from './trace-types.ts'
 
-type Place = Pick<Step, 'stage' | 'name' | 'alias'>
+type Place = Pick<RecordTraceStep, 'stage' | 'name' | 'alias'>
 
 export class RecordTracer {
-  readonly trace: Trace
+  readonly trace: RecordTrace
   readonly #task: OfflineTask
   readonly #connector: CheckedConnector
 
@@ -78,7 +83,7 @@ export class RecordTracer {
       this.#fail({ stage: 'connector', name: 'the producer' }, null, problem, this.#tolerates())
   }
 
-  async throughSink(stored: StoredRecord, written: Written | null): Promise<void> {
+  async throughSink(stored: StoredRecord, written: TopicRecord | null): Promise<void> {
     const work = sinkWork({
       ...stored,
       partition: stored.partition ?? 0,
@@ -114,7 +119,7 @@ export class RecordTracer {
     this.#fail({ stage: 'connector', name }, 'connector.class', messageOf(error), isTolerated)
   }
 
-  async #convert<Work>(stages: readonly Stage<Work>[], work: Work): Promise<boolean> {
+  async #convert<Work>(stages: readonly ProcessingStage<Work>[], work: Work): Promise<boolean> {
     const own = stages.filter(({ name }) => name !== 'TRANSFORMATION')
     const outcome = await runStages(own, work)
     if (!(outcome instanceof StageFailure)) return true
@@ -127,7 +132,7 @@ export class RecordTracer {
   }
 
   async #transform<Work extends { readonly record: ConnectRecord | null }>(
-    stages: readonly Stage<Work>[],
+    stages: readonly ProcessingStage<Work>[],
     work: Work,
     bypassesFailures: boolean,
   ): Promise<boolean> {
@@ -196,7 +201,7 @@ export class RecordTracer {
 
   async #viewWritten(stored: StoredRecord): Promise<RecordView> {
     const view = viewStored(stored)
-    const decode = async (side: Side): Promise<DataView | null> => {
+    const decode = async (side: RecordSide): Promise<DataView | null> => {
       const format = formatOf(this.#connector.converters[`${side}.converter`])
       if (format.startsWith('json')) return view[side]
 
@@ -211,7 +216,7 @@ export class RecordTracer {
     return { ...view, key: await decode('key'), value: await decode('value') }
   }
 
-  #pass(place: Place & Pick<Step, 'writes'>, record: ConnectRecord): void {
+  #pass(place: Place & Pick<RecordTraceStep, 'writes'>, record: ConnectRecord): void {
     this.trace.steps.push({ ...place, outcome: 'ok', record, view: () => viewRecord(record) })
   }
 

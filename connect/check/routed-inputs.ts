@@ -1,6 +1,6 @@
 // A source that names no tables and renames its topics shows its tables only through its sinks.
 import type { GeneratedRun } from './generated-problems.ts'
-import type { Entry, Pipeline } from './pipeline.ts'
+import type { SampleEntry, Pipeline } from './pipeline.ts'
 import { searchRows } from './row-search.ts'
 import { outputsOf } from './sample-runs.ts'
 
@@ -29,7 +29,7 @@ export async function searchRoutedInputs(
 }
 
 /** Assumes that the routers copy any table's name as they have copied that of the model. */
-export function guessEntry({ entry, best }: GeneratedRun, topic: string): Entry | null {
+export function guessEntry({ entry, best }: GeneratedRun, topic: string): SampleEntry | null {
   const [output = ''] = outputsOf(best.traces)
   const table = /[^.]*$/.exec(entry.topic)?.[0] ?? ''
   const start = output.lastIndexOf(table)

@@ -10,17 +10,23 @@ import {
   retypedRows,
   toSample,
   withFields,
-  type Row,
+  type GeneratedRow,
   type Variant,
 } from './generated-rows.ts'
-import type { Entry, Pipeline, RunOptions } from './pipeline.ts'
-import { firstError, problemsOf, type Problem, type RecordKind, type Trace } from './trace-types.ts'
+import type { SampleEntry, Pipeline, PipelineOptions } from './pipeline.ts'
+import {
+  firstError,
+  problemsOf,
+  type Problem,
+  type RecordKind,
+  type RecordTrace,
+} from './trace-types.ts'
 
 const MAX_ATTEMPTS = 60
 const TOPIC_SETTING = /^(?:topic\.override\.|topic\.\w+\.ignore$|message\.key\.columns$)/
 
 export interface Attempt extends Variant {
-  readonly traces: readonly Trace[]
+  readonly traces: readonly RecordTrace[]
 }
 
 export interface SearchResult {
@@ -33,14 +39,14 @@ export interface SearchResult {
 }
 
 /** The row with which a search starts. */
-export function firstRowOf(connector: CheckedConnector): Row {
+export function firstRowOf(connector: CheckedConnector): GeneratedRow {
   return withFields(BARE_ROW, fieldNamesOf(connector))
 }
 
 /** `earlier` is the result of another table or topic of the same connector. */
 export async function searchRows(
   pipeline: Pipeline,
-  entry: Entry,
+  entry: SampleEntry,
   earlier?: SearchResult,
 ): Promise<SearchResult> {
   const search = new RowSearch(pipeline, entry)
@@ -49,10 +55,10 @@ export async function searchRows(
 
 class RowSearch {
   readonly #pipeline: Pipeline
-  readonly #entry: Entry
+  readonly #entry: SampleEntry
   #runs = 0
 
-  constructor(pipeline: Pipeline, entry: Entry) {
+  constructor(pipeline: Pipeline, entry: SampleEntry) {
     this.#pipeline = pipeline
     this.#entry = entry
   }
@@ -96,7 +102,7 @@ class RowSearch {
   async #vary(start: Attempt): Promise<{ better: Attempt | null; others: readonly Attempt[] }> {
     const open = findOpenTraces(start.traces)
     const isMainOnly = open.every(({ isMain }) => isMain)
-    const selects: RunOptions['selects'] = (connector, kind) =>
+    const selects: PipelineOptions['selects'] = (connector, kind) =>
       open.some(
         (trace) =>
           roleOf(trace) === roleOf(kind) &&
@@ -116,11 +122,11 @@ class RowSearch {
     return { better: null, others }
   }
 
-  async #attempt(row: Row): Promise<Attempt> {
+  async #attempt(row: GeneratedRow): Promise<Attempt> {
     return { row, isRetyped: false, traces: await this.#run(row) }
   }
 
-  #run(row: Row, limits: Partial<RunOptions> = {}): Promise<readonly Trace[]> {
+  #run(row: GeneratedRow, limits: Partial<PipelineOptions> = {}): Promise<readonly RecordTrace[]> {
     this.#runs += 1
 
     const run = this.#pipeline.run(this.#entry, toSample(row), { ...limits, scope: scopeOf(row) })
@@ -130,15 +136,15 @@ class RowSearch {
 }
 
 /** Rows have different schemas, which a table would not accept one after another. */
-export function scopeOf(row: Row): string {
+export function scopeOf(row: GeneratedRow): string {
   return JSON.stringify(row)
 }
 
 /** What another run of the same entry did at the step of a problem. */
 export function compareAt(
-  trace: Trace,
+  trace: RecordTrace,
   problem: Problem,
-  run: readonly Trace[],
+  run: readonly RecordTrace[],
 ): 'not reached' | 'same' | 'differs' | 'passes' {
   const other = run.find(
     (each) => each.connector === trace.connector && roleOf(each) === roleOf(trace),
@@ -157,18 +163,18 @@ function roleOf({ isMain, kind }: RecordKind): string {
   return isMain && kind !== 'tombstone' ? 'data' : kind
 }
 
-function hasTopicSettings({ connector }: Trace): boolean {
+function hasTopicSettings({ connector }: RecordTrace): boolean {
   return Object.keys(connector.properties).some((name) => TOPIC_SETTING.test(name))
 }
 
-function isSamePath(trace: Trace, other: Trace | undefined): boolean {
-  const pathOf = ({ steps, problems }: Trace): string =>
+function isSamePath(trace: RecordTrace, other: RecordTrace | undefined): boolean {
+  const pathOf = ({ steps, problems }: RecordTrace): string =>
     JSON.stringify([steps.map(({ outcome }) => outcome), problems])
   return trace.connector === other?.connector && pathOf(trace) === pathOf(other)
 }
 
 /** The traces whose problems another row might avoid. */
-function findOpenTraces(traces: readonly Trace[]): readonly Trace[] {
+function findOpenTraces(traces: readonly RecordTrace[]): readonly RecordTrace[] {
   const blocked = traces.filter((trace) => trace.isMain && firstError(trace))
   return traces
     .filter(mayDependOnRow)
@@ -176,7 +182,7 @@ function findOpenTraces(traces: readonly Trace[]): readonly Trace[] {
 }
 
 /** Whether another kind of record fails where the row's own record does. */
-function followsFrom(trace: Trace, main: Trace): boolean {
+function followsFrom(trace: RecordTrace, main: RecordTrace): boolean {
   return (
     !trace.isMain &&
     trace.connector === main.connector &&
@@ -184,15 +190,15 @@ function followsFrom(trace: Trace, main: Trace): boolean {
   )
 }
 
-function mayDependOnRow(trace: Trace): boolean {
+function mayDependOnRow(trace: RecordTrace): boolean {
   if (trace.isRare === true && !trace.isMain) return false
   return problemsOf(trace).some((problem) => !concernsFormats(trace, problem))
 }
 
 function variantsOf(
   { row, traces }: Attempt,
-  open: readonly Trace[],
-  { connector }: Entry,
+  open: readonly RecordTrace[],
+  { connector }: SampleEntry,
 ): readonly Variant[] {
   const forms = connector.plugin.kind === 'sink' ? otherForms(row) : []
   const isBlocked = traces.length === 0 || open.some((trace) => trace.isMain && firstError(trace))
@@ -203,6 +209,6 @@ function variantsOf(
     : [...forms, ...retypedRows(row).filter(({ isRetyped }) => isRetyped)]
 }
 
-function progressOf(traces: readonly Trace[]): number {
+function progressOf(traces: readonly RecordTrace[]): number {
   return traces.reduce((sum, trace) => sum + (firstError(trace)?.step ?? trace.steps.length), 0)
 }

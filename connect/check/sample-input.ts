@@ -4,7 +4,7 @@ import type { SchemaAndValue } from '../api/data/value.ts'
 import type { SourceRecord } from '../api/plugin-types.ts'
 import type { Assume, PreviewSample } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
-import { formatOf, type Side } from './converter-formats.ts'
+import { formatOf, type RecordSide } from './converter-formats.ts'
 import type { OfflineTask } from './offline-task.ts'
 import type { StoredRecord } from './record-views.ts'
 import {
@@ -41,7 +41,7 @@ export function toPreviewSample(
       sample.key === null ? 'the sample has no key' : undefined,
     )
 
-  const data: Partial<Record<Side, SchemaAndValue>> = {}
+  const data: Partial<Record<RecordSide, SchemaAndValue>> = {}
 
   return {
     topic,
@@ -82,7 +82,7 @@ export async function serializeSample(
   topic: string,
   assume?: Assume,
 ): Promise<StoredRecord> {
-  const bytesOf = async (side: Side): Promise<Buffer | null> => {
+  const bytesOf = async (side: RecordSide): Promise<Buffer | null> => {
     const converter = task.connector.converters[`${side}.converter`]
     const format = formatOf(converter)
     // A user's JSON is the content of the topic, with or without the schema that the sink expects.
@@ -105,7 +105,7 @@ export async function serializeSample(
 }
 
 /** A name that Avro and Protobuf accept. */
-function schemaName(topic: string, side: Side): string {
+function schemaName(topic: string, side: RecordSide): string {
   const name = topic.replaceAll(/[^\w.]/g, '_').replaceAll(/(?<=^|\.)(?=[\d.]|$)/g, '_')
   return side === 'key' ? `${name}.Key` : name
 }

@@ -4,16 +4,16 @@ import type { CheckedConnector } from './checked-connector.ts'
 import { DEFAULT_TOPIC } from './fallback-preview.ts'
 import type { GeneratedRun } from './generated-problems.ts'
 import { UnavailableError } from './offline-plugins.ts'
-import type { Entry, Pipeline } from './pipeline.ts'
+import type { SampleEntry, Pipeline } from './pipeline.ts'
 import type { SampleRecord } from './sample-records.ts'
 import { topicsOf } from './sink-topics.ts'
-import type { Trace } from './trace-types.ts'
+import type { RecordTrace } from './trace-types.ts'
 
 export const SAMPLE_SCOPE = 'samples'
 
 export interface SampleRun {
-  readonly entry: Entry
-  readonly traces: readonly Trace[]
+  readonly entry: SampleEntry
+  readonly traces: readonly RecordTrace[]
 }
 
 /** `fromSources` shows which inputs of the sources lead to which sinks. */
@@ -55,7 +55,7 @@ export async function runSamples(
 }
 
 /** The topics that a source's rows go to, or were going to when they stopped. */
-export function outputsOf(traces: readonly Trace[]): readonly string[] {
+export function outputsOf(traces: readonly RecordTrace[]): readonly string[] {
   return traces
     .filter(({ connector, isMain }) => isMain && connector.plugin.kind === 'source')
     .flatMap(({ steps }) => steps.findLast(({ record }) => record)?.record?.topic ?? [])

@@ -3,7 +3,7 @@ import type { PreviewInput } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import type { GeneratedRun } from './generated-problems.ts'
 import type { OfflineTask } from './offline-task.ts'
-import type { Entry, Pipeline } from './pipeline.ts'
+import type { SampleEntry, Pipeline } from './pipeline.ts'
 import { guessEntry, searchRoutedInputs } from './routed-inputs.ts'
 import { firstRowOf, scopeOf, searchRows } from './row-search.ts'
 import { outputsOf } from './sample-runs.ts'
@@ -15,7 +15,7 @@ export async function searchSources(
   topics: readonly string[],
 ): Promise<readonly GeneratedRun[]> {
   const runs: GeneratedRun[] = []
-  const writers = new Map<string, Entry>()
+  const writers = new Map<string, SampleEntry>()
 
   const search = async (
     task: OfflineTask,

@@ -5,7 +5,7 @@ import { ConnectError } from '../api/errors.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { ALL_KINDS, classNamed } from '../config/plugin-settings.ts'
 import { simpleName, Plugins } from '../plugins/plugins.ts'
-import type { Findings } from './findings.ts'
+import type { ConnectorFindings } from './findings.ts'
 import type { JarClass } from './jars/plugin-jars.ts'
 import { hasPlaceholder } from './placeholders.ts'
 
@@ -52,7 +52,7 @@ export function addJarPlugins(
 export function addStandIns(
   plugins: Plugins,
   settings: readonly ClassSetting[],
-  findings: Findings,
+  findings: ConnectorFindings,
 ): Plugins {
   const missing = settings.filter(
     ({ className }) => className !== '' && classNamed(plugins, className) === null,
@@ -68,7 +68,7 @@ function listAll(plugins: Plugins): readonly AnyPlugin[] {
   return ALL_KINDS.flatMap((kind) => plugins.ofKinds([kind]))
 }
 
-function reportMissing(setting: ClassSetting, plugins: Plugins, findings: Findings): void {
+function reportMissing(setting: ClassSetting, plugins: Plugins, findings: ConnectorFindings): void {
   const { name, className, isInherited = false } = setting
   if (hasPlaceholder(className) && !isInherited) return
   if (findings.has((each) => each.kind === 'invalid' && each.setting === name)) return

@@ -20,7 +20,7 @@ export interface TraceStep {
 }
 
 /** A step with its data. Most steps are never shown, so their views are built on demand. */
-export interface Step extends Omit<TraceStep, 'record' | 'kind'> {
+export interface RecordTraceStep extends Omit<TraceStep, 'record' | 'kind'> {
   readonly record?: ConnectRecord
   readonly view?: () => RecordView | Promise<RecordView>
   /** The alias of a transform. */
@@ -42,7 +42,7 @@ export interface RecordKind extends Omit<PreviewRecord, 'record'> {
 }
 
 /** A record that a source has written to a topic. */
-export interface Written {
+export interface TopicRecord {
   readonly source: CheckedConnector
   /** As the converters received it. */
   readonly record: ConnectRecord
@@ -50,21 +50,21 @@ export interface Written {
 }
 
 /** The path of one record through one connector. */
-export interface Trace extends RecordKind {
+export interface RecordTrace extends RecordKind {
   readonly connector: CheckedConnector
-  readonly steps: Step[]
+  readonly steps: RecordTraceStep[]
   readonly problems: Problem[]
   /** The output of a source, or the input of a sink that has a source. */
-  written: Written | null
+  written: TopicRecord | null
 }
 
 /** Later problems of a trace follow from this one. */
-export function firstError({ problems }: Trace): Problem | undefined {
+export function firstError({ problems }: RecordTrace): Problem | undefined {
   return problems.find(({ harm }) => harm !== 'doubtful' && harm !== 'exposes')
 }
 
 /** Omits the problems that follow from an earlier one. */
-export function problemsOf(trace: Trace): readonly Problem[] {
+export function problemsOf(trace: RecordTrace): readonly Problem[] {
   const error = firstError(trace)
   return trace.problems.filter(
     ({ step, harm }) => error === undefined || step <= error.step || harm === 'exposes',

@@ -7,7 +7,7 @@ const ACTIONS = ['set', 'add', 'setDate', 'addDate'] as const
 const RULE = /\s*(?:"([^"]*)"|([^,]+))/g
 
 /** An address that the REST API listens on. */
-export interface Listener {
+export interface RestListener {
   readonly protocol: 'http' | 'https'
   /** Empty means all interfaces. */
   readonly host: string
@@ -23,7 +23,7 @@ export interface HeaderRule {
 }
 
 /** Throws `ConfigError` with Kafka's message. */
-export function parseListener(text: string): Listener {
+export function parseListener(text: string): RestListener {
   const [, scheme, host = '', port] = LISTENER.exec(text) ?? []
   if (scheme === undefined) {
     throw new ConfigError("Listener doesn't have the right format (protocol://hostname:port).")

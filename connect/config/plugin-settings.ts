@@ -6,7 +6,7 @@ import { RequestError } from '../api/errors.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { PluginInfo, SettingDefinition } from './config-infos.ts'
 import { connectorSettings } from './connector-settings.ts'
-import { VersionRange } from './version-range.ts'
+import { PluginVersionRange } from './version-range.ts'
 import { HIDDEN } from '../../src/base/redaction.ts'
 
 const LONG_MAX = '9223372036854775807'
@@ -112,7 +112,7 @@ export function ownSettings(plugin: AnyPlugin): readonly ConfigKey[] {
 
 /** Returns Kafka's error message if the plugin's version is out of range, otherwise null. */
 export function versionProblem(plugin: AnyPlugin, wanted: string | null): string | null {
-  const range = VersionRange.parse(wanted)
+  const range = PluginVersionRange.parse(wanted)
   if (range === null || range.includes(plugin.version)) return null
   // A class that converts values and headers is counted twice in Java.
   const versions =

@@ -11,7 +11,7 @@ interface Restriction {
  * A range of plugin versions in Maven syntax (KIP-891): `1.2` (an exact version), `[1.0,2.0)`,
  * `[1.0,)` or `(,1.0],[1.2,)`.
  */
-export class VersionRange {
+export class PluginVersionRange {
   readonly #restrictions: readonly Restriction[]
 
   private constructor(restrictions: readonly Restriction[]) {
@@ -19,7 +19,7 @@ export class VersionRange {
   }
 
   /** Returns null, meaning any version, for `latest` or an empty string. */
-  static parse(text: string | null): VersionRange | null {
+  static parse(text: string | null): PluginVersionRange | null {
     const spec = text?.trim() ?? ''
     if (spec === '' || spec.toLowerCase() === 'latest') return null
     const found = [...spec.matchAll(RANGE)].map(([, open, low = '', high = low, close]) => ({
@@ -29,7 +29,7 @@ export class VersionRange {
       includesHigh: close === ']',
     }))
     const exactly = { low: spec, high: spec, includesLow: true, includesHigh: true }
-    return new VersionRange(found.length === 0 ? [exactly] : found)
+    return new PluginVersionRange(found.length === 0 ? [exactly] : found)
   }
 
   includes(version: string): boolean {

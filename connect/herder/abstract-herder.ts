@@ -19,7 +19,7 @@ import type {
   ConnectorInfo,
   ConnectorReport,
   ConnectorType,
-  Health,
+  WorkerHealth,
   InstanceReport,
   TaskConfig,
   TaskReport,
@@ -221,7 +221,7 @@ function reportOf({ state, workerId, version, trace }: InstanceStatus): Instance
 }
 
 /** The health of a started worker. */
-export function healthOf(isResponsive: boolean): Health {
+export function healthOf(isResponsive: boolean): WorkerHealth {
   const message = isResponsive
     ? 'Worker has completed startup and is ready to handle requests.'
     : 'Worker was unable to handle this request and may be unable to handle other requests.'

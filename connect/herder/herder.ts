@@ -5,7 +5,7 @@ import type { LoggerLevel } from '../common/loggers.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { RestartRequest } from '../store/config-state.ts'
-import type { Stage } from './stage.ts'
+import type { HerderStage } from './stage.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 
 /** `unknown` means that the connector class is not installed on this worker. */
@@ -51,7 +51,7 @@ export interface RequestSignature {
 }
 
 /** `starting` until the worker serves requests; `unhealthy` if the herder is stuck (KIP-1017). */
-export interface Health {
+export interface WorkerHealth {
   readonly status: 'healthy' | 'starting' | 'unhealthy'
   readonly message: string
 }
@@ -65,9 +65,9 @@ export interface Herder {
   start(): Promise<void>
   stop(): Promise<void>
   clusterId(): string | null
-  health(): Promise<Health>
+  health(): Promise<WorkerHealth>
   /** The current or most recent stage, for timeout errors. Null if there has been none. */
-  stage(): Stage | null
+  stage(): HerderStage | null
 
   connectors(): readonly string[]
   info(name: string): Promise<ConnectorInfo>

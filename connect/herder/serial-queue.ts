@@ -1,5 +1,5 @@
 import type { Clock } from '../../src/ports/clock.ts'
-import { StageTracker, type Stage } from './stage.ts'
+import { StageTracker, type HerderStage } from './stage.ts'
 
 /** Runs asynchronous operations one at a time, in submission order. */
 export class SerialQueue {
@@ -11,7 +11,7 @@ export class SerialQueue {
     this.#stages = new StageTracker(clock)
   }
 
-  get stage(): Stage | null {
+  get stage(): HerderStage | null {
     return this.#hasRun ? this.#stages.current : null
   }
 

@@ -2,7 +2,7 @@ import { formatDateStrings } from '../../src/base/dates/calendar.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 
 /** A herder operation that a request may have to wait for (Java's Stage). */
-export interface Stage {
+export interface HerderStage {
   /** Completes the sentence "The worker is currently ...". */
   readonly description: string
   /** Wall-clock time, like `completedMs`. */
@@ -11,7 +11,7 @@ export interface Stage {
 }
 
 /** Describes a stage for a timeout error, in Kafka Connect's wording. */
-export function stageText({ description, startedMs, completedMs }: Stage): string {
+export function stageText({ description, startedMs, completedMs }: HerderStage): string {
   const began = `${description}, which began at ${instant(startedMs)}`
   return completedMs === null
     ? `The worker is currently ${began}.`
@@ -26,14 +26,14 @@ function instant(ms: number): string {
 /** Tracks the herder's current stage, which REST timeout errors report. */
 export class StageTracker {
   readonly #clock: Clock
-  #stage: Stage
+  #stage: HerderStage
 
   constructor(clock: Clock) {
     this.#clock = clock
     this.#stage = this.#newStage('awaiting startup')
   }
 
-  get current(): Stage {
+  get current(): HerderStage {
     return this.#stage
   }
 
@@ -48,7 +48,7 @@ export class StageTracker {
     }
   }
 
-  #newStage(description: string): Stage {
+  #newStage(description: string): HerderStage {
     return { description, startedMs: this.#clock.wallMs(), completedMs: null }
   }
 }

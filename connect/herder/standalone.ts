@@ -18,10 +18,10 @@ import {
   requireValidConfig,
   type HerderOptions,
 } from './abstract-herder.ts'
-import type { ConnectorInfo, ConnectorReport, Health, Herder, TaskConfig } from './herder.ts'
+import type { ConnectorInfo, ConnectorReport, WorkerHealth, Herder, TaskConfig } from './herder.ts'
 import { restartPlan } from './restart-plan.ts'
 import { SerialQueue } from './serial-queue.ts'
-import type { Stage } from './stage.ts'
+import type { HerderStage } from './stage.ts'
 import type { InstanceId } from '../store/status-store.ts'
 import { needsNewTasks } from '../store/task-configs.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
@@ -90,11 +90,11 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     return this.#clusterId
   }
 
-  stage(): Stage | null {
+  stage(): HerderStage | null {
     return this.#queue.stage
   }
 
-  async health(): Promise<Health> {
+  async health(): Promise<WorkerHealth> {
     if (!this.#isReady) return { status: 'starting', message: 'Worker is still starting up.' }
     return healthOf(await settlesWithin(this.options.clock, HEALTH_TIMEOUT_MS, this.#queue.idle()))
   }

@@ -3,7 +3,7 @@ import { withPrefix } from '../../src/base/with-prefix.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import { CLIENT_RESTRICTIONS, matchRestriction } from '../../src/base/restrictions.ts'
 
-export type Side = 'source' | 'target'
+export type FlowSide = 'source' | 'target'
 export type ClientKind = 'admin' | 'consumer' | 'producer'
 
 /** These look like client settings, but belong to the connector or the worker. */
@@ -14,7 +14,11 @@ const NOT_FOR_CLIENTS =
  * Resolves the settings of one of a connector's own clients. For a source consumer, in order of
  * rising precedence: `source.cluster.NAME`, `consumer.NAME`, `source.consumer.NAME`.
  */
-export function clientSettings(properties: Properties, side: Side, kind: ClientKind): Properties {
+export function clientSettings(
+  properties: Properties,
+  side: FlowSide,
+  kind: ClientKind,
+): Properties {
   const connection = Object.entries(withPrefix(properties, `${side}.cluster.`))
   const own = Object.entries({
     ...withPrefix(properties, `${kind}.`),

@@ -11,7 +11,7 @@ import {
   type NewTopic,
 } from '../../src/client/index.ts'
 import type { EventFields } from '../../src/ports/events.ts'
-import { clientSettings, type ClientKind, type Side } from './client-settings.ts'
+import { clientSettings, type ClientKind, type FlowSide } from './client-settings.ts'
 import type { CommonValues } from './settings.ts'
 
 /** A restart or a single failed broker should not count as an unreachable cluster. */
@@ -22,7 +22,7 @@ interface Closable {
 }
 
 export interface ClusterClientsOptions {
-  readonly side: Side
+  readonly side: FlowSide
   readonly properties: Properties
   readonly values: CommonValues
   readonly ports: ClientPorts

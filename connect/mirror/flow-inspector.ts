@@ -5,13 +5,13 @@ import { readCheckpoints } from './checkpoint/checkpoint-store.ts'
 import { SourceGroups } from './checkpoint/source-groups.ts'
 import { checkpointIntervalMs, groupSyncIntervalMs, policyOf, replicatedTopics } from './flow.ts'
 import type { Checkpoint } from './records.ts'
-import { Session } from './session.ts'
+import { MirrorSession } from './session.ts'
 import {
   checkpointSettings,
   readsCommitted,
   sourceSettings,
   type CheckpointValues,
-  type SourceValues,
+  type MirrorSourceValues,
 } from './settings.ts'
 
 /** The range of offsets that a flow can read from a source partition. */
@@ -24,11 +24,11 @@ export interface SourceRange extends TopicPartition {
 
 /** Looks at the two clusters of a flow with its own clients. The caller must close it. */
 export class FlowInspector {
-  readonly #values: SourceValues
+  readonly #values: MirrorSourceValues
   /** Null if the flow writes no checkpoints. */
   readonly #checkpoints: CheckpointValues | null
   readonly #isolation: IsolationLevel
-  readonly #session: Session
+  readonly #session: MirrorSession
 
   /** `properties` is the config of the flow's connectors. */
   constructor(properties: Properties, timeoutMs: number) {
@@ -39,7 +39,7 @@ export class FlowInspector {
         : null
     this.#checkpoints = values !== null && checkpointIntervalMs(values) !== null ? values : null
     this.#isolation = readsCommitted(properties) ? 'read_committed' : 'read_uncommitted'
-    this.#session = new Session({ ...properties, name: 'inspector' }, this.#values, {
+    this.#session = new MirrorSession({ ...properties, name: 'inspector' }, this.#values, {
       warn: () => undefined,
     })
   }

@@ -1,12 +1,12 @@
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
-import type { Side } from './client-settings.ts'
+import type { FlowSide } from './client-settings.ts'
 import { HEARTBEATS_TOPIC, ReplicationPolicy } from './replication-policy.ts'
 import {
   isIdentity,
   takesTopicsForCycles,
   type CheckpointValues,
   type CommonValues,
-  type SourceValues,
+  type MirrorSourceValues,
   type TopicValues,
 } from './settings.ts'
 
@@ -36,7 +36,7 @@ function anyOf(sources: readonly string[]): NameFilter {
 }
 
 /** Accepts the source topics that a flow replicates. A topic never returns to an earlier cluster. */
-export function replicatedTopics(values: SourceValues): NameFilter {
+export function replicatedTopics(values: MirrorSourceValues): NameFilter {
   const policy = policyOf(values)
   const isSelected = nameFilter(values.topics, values['topics.exclude'])
   return (topic) =>
@@ -48,7 +48,7 @@ export function replicatedTopics(values: SourceValues): NameFilter {
 }
 
 export function offsetSyncsLocation(values: TopicValues): {
-  readonly side: Side
+  readonly side: FlowSide
   readonly topic: string
 } {
   const isOnSource = values['offset-syncs.topic.location'].toLowerCase() === 'source'

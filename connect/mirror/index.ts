@@ -1,5 +1,5 @@
 // MirrorMaker 2 as a server, and the view of a flow that a cluster link needs.
-export { clientSettings, type Side } from './client-settings.ts'
+export { clientSettings, type FlowSide } from './client-settings.ts'
 export { FlowInspector, type SourceRange } from './flow-inspector.ts'
 export { policyOf } from './flow.ts'
 export { connectorConfig } from './maker/flow-configs.ts'

@@ -8,7 +8,7 @@ import type { Network } from '../../src/ports/network.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import type { Side } from './client-settings.ts'
+import type { FlowSide } from './client-settings.ts'
 import { ClusterClients } from './cluster-clients.ts'
 import type { CommonValues } from './settings.ts'
 
@@ -20,13 +20,13 @@ const MAX_WARNINGS = 1000
 
 /** A worker's ports. The fixture selects the network to each cluster, so that it can cut one. */
 export interface MirrorPorts extends ClientPorts {
-  readonly selectNetwork?: (side: Side, config: Properties) => Network
+  readonly selectNetwork?: (side: FlowSide, config: Properties) => Network
 }
 
 type Context = Pick<ConnectorContext, 'ports' | 'warn'>
 
 /** The clients and background jobs of a connector or task, from its start to its stop. */
-export class Session {
+export class MirrorSession {
   readonly source: ClusterClients
   readonly target: ClusterClients
   /** Not virtual, even if the worker's clock is: the source cluster has its own time. */
@@ -41,7 +41,7 @@ export class Session {
       network: new NodeNetwork(),
       random: new NodeRandom(),
     }
-    const createClients = (side: Side): ClusterClients =>
+    const createClients = (side: FlowSide): ClusterClients =>
       new ClusterClients({
         side,
         properties,
@@ -134,7 +134,7 @@ function isTransient(error: unknown): boolean {
 
 /** The base of the connectors and tasks, whose session ends when they are stopped or killed. */
 export class SessionUser {
-  #session: Session | null = null
+  #session: MirrorSession | null = null
 
   async stop(): Promise<void> {
     await this.#session?.close()
@@ -148,7 +148,7 @@ export class SessionUser {
     properties: Properties,
     values: CommonValues,
     context: Pick<ConnectorContext, 'ports' | 'warn'>,
-  ): Session {
-    return (this.#session = new Session(properties, values, context))
+  ): MirrorSession {
+    return (this.#session = new MirrorSession(properties, values, context))
   }
 }

@@ -11,7 +11,7 @@ import type { Properties } from '../api/plugin-types.ts'
 import { regexProblem } from '../api/regex-problem.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs, parseClientConfig } from '../../src/client/index.ts'
-import { clientSettings, type ClientKind, type Side } from './client-settings.ts'
+import { clientSettings, type ClientKind, type FlowSide } from './client-settings.ts'
 
 export const PACKAGE = 'org.apache.kafka.connect.mirror'
 export const IDENTITY_POLICY = `${PACKAGE}.IdentityReplicationPolicy`
@@ -206,7 +206,7 @@ const HEARTBEAT = {
 
 export type CommonValues = ValuesOf<typeof COMMON>
 export type TopicValues = ValuesOf<typeof COMMON & typeof TOPICS>
-export type SourceValues = ValuesOf<typeof SOURCE>
+export type MirrorSourceValues = ValuesOf<typeof SOURCE>
 export type HeartbeatValues = ValuesOf<typeof HEARTBEAT>
 export type CheckpointValues = ValuesOf<typeof CHECKPOINT>
 
@@ -371,14 +371,18 @@ export function readsCommitted(properties: Properties): boolean {
 function flowProblems(
   values: CommonValues,
   properties: Properties,
-  sides: readonly Side[],
+  sides: readonly FlowSide[],
 ): SettingProblem[] {
   return sides.flatMap(
     (side) => clientProblem(properties, side, values[`${side}.cluster.alias`]) ?? [],
   )
 }
 
-function clientProblem(properties: Properties, side: Side, alias: string): SettingProblem | null {
+function clientProblem(
+  properties: Properties,
+  side: FlowSide,
+  alias: string,
+): SettingProblem | null {
   const name = `${side}.cluster.bootstrap.servers`
   if ((clientSettings(properties, side, 'admin')['bootstrap.servers'] ?? '').trim() === '') {
     return { name, message: `Cluster "${alias}" has no address; set ${name}` }

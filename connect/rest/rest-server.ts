@@ -1,7 +1,7 @@
 import dns from 'node:dns'
 import type { Socket } from 'node:net'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { parseListener, type Listener } from '../config/listener-settings.ts'
+import { parseListener, type RestListener } from '../config/listener-settings.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { Herder } from '../herder/herder.ts'
@@ -83,7 +83,7 @@ export class RestServer implements RestApi {
         ? [...mainRoutes(worker), ...(hasAdmin ? [] : loggerRoutes)]
         : internalRoutes.map((route) => ({ ...route, path: internal.prefix + route.path }))
     try {
-      const listeners: Listener[] = []
+      const listeners: RestListener[] = []
       for (const text of config.list('listeners')) {
         listeners.push(await this.#open(worker, 'listeners', text, main))
       }
@@ -151,7 +151,7 @@ export class RestServer implements RestApi {
     setting: 'listeners' | 'admin.listeners',
     text: string,
     routes: readonly RestRoute[],
-  ): Promise<Listener> {
+  ): Promise<RestListener> {
     const listener = parseListener(text)
     const options = this.#appOptions(worker, setting, listener, routes)
     const app = await this.#createApp(options)
@@ -192,7 +192,7 @@ export class RestServer implements RestApi {
   #appOptions(
     { config, properties }: WorkerConfig,
     setting: 'listeners' | 'admin.listeners',
-    { protocol, host }: Listener,
+    { protocol, host }: RestListener,
     routes: readonly RestRoute[],
   ): RestAppOptions {
     const isMain = setting === 'listeners'
@@ -269,7 +269,7 @@ function mainRoutes(worker: WorkerConfig): readonly RestRoute[] {
  * prefers HTTP; `rest.advertised.*` overrides the host and port. `listeners` must have their bound
  * ports. Throws `ConfigError`.
  */
-function advertisedAddress(config: Config, listeners: readonly Listener[]): RestAddress {
+function advertisedAddress(config: Config, listeners: readonly RestListener[]): RestAddress {
   const wanted = config.nullableString('rest.advertised.listener')?.toLowerCase() ?? null
   if (wanted !== null && wanted !== 'http' && wanted !== 'https') {
     throw new ConfigError(`rest.advertised.listener is "${wanted}", expected http or https`)

@@ -10,7 +10,7 @@ export type StageName =
   | 'TASK_PUT'
 
 /** A processing stage. It modifies `work`, or returns false to drop the record. */
-export interface Stage<Work> {
+export interface ProcessingStage<Work> {
   readonly name: StageName
   readonly className: string
   apply(work: Work): boolean | Promise<boolean>
@@ -19,7 +19,7 @@ export interface Stage<Work> {
 export type StageOutcome = boolean | StageFailure
 
 export class StageFailure {
-  readonly stage: Pick<Stage<unknown>, 'name' | 'className'>
+  readonly stage: Pick<ProcessingStage<unknown>, 'name' | 'className'>
   readonly error: Error
   /** Resumes at the failed stage, without repeating earlier ones. */
   readonly retry: () => StageOutcome | Promise<StageOutcome>
@@ -33,7 +33,7 @@ export class StageFailure {
 
 /** Runs the stages in order. Returns false if one of them dropped the record. Never rejects. */
 export function runStages<Work>(
-  stages: readonly Stage<Work>[],
+  stages: readonly ProcessingStage<Work>[],
   work: Work,
   from = 0,
 ): StageOutcome | Promise<StageOutcome> {
@@ -63,8 +63,8 @@ export async function assignLater<Work, Name extends keyof Work>(
 
 function resumeAfter<Work>(
   result: Promise<boolean>,
-  stage: Stage<Work>,
-  stages: readonly Stage<Work>[],
+  stage: ProcessingStage<Work>,
+  stages: readonly ProcessingStage<Work>[],
   work: Work,
   at: number,
 ): Promise<StageOutcome> {
@@ -76,8 +76,8 @@ function resumeAfter<Work>(
 
 function failureAt<Work>(
   error: unknown,
-  stage: Stage<Work>,
-  stages: readonly Stage<Work>[],
+  stage: ProcessingStage<Work>,
+  stages: readonly ProcessingStage<Work>[],
   work: Work,
   at: number,
 ): StageFailure {

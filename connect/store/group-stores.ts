@@ -9,7 +9,7 @@ import {
   internalProducerSettings,
 } from './internal-clients.ts'
 import { ConnectError } from '../api/errors.ts'
-import { ensureInternalTopic, type InternalTopic } from './internal-topic.ts'
+import { ensureInternalTopic, type WorkerTopic } from './internal-topic.ts'
 import { KafkaConfigStore } from './kafka-config-store.ts'
 import { KafkaOffsetStore } from './kafka-offset-store.ts'
 import { KafkaStatusStore } from './kafka-status-store.ts'
@@ -102,7 +102,7 @@ export function groupOffsets(
   }
 }
 
-function internalTopic(worker: WorkerConfig, storage: StorageTopic): InternalTopic {
+function internalTopic(worker: WorkerConfig, storage: StorageTopic): WorkerTopic {
   const { config } = worker
   return {
     name: config.string(`${storage}.storage.topic`),
@@ -132,7 +132,7 @@ function connectorOffsets(
   onProblem: (message: string) => void,
 ): KafkaOffsetStore {
   const admin = new Admin(settings, ports)
-  const described: InternalTopic = {
+  const described: WorkerTopic = {
     ...internalTopic(worker, 'offset'),
     name: topic,
     setting: 'offsets.storage.topic',

@@ -8,7 +8,7 @@ import {
 import type { Clock } from '../../src/ports/clock.ts'
 import { ConnectError } from '../api/errors.ts'
 
-export interface InternalTopic extends CompactedTopic {
+export interface WorkerTopic extends CompactedTopic {
   /** The worker setting that names the topic. */
   readonly setting: string
   /** The topic's contents for error messages, such as `connector configurations`. */
@@ -23,7 +23,7 @@ export interface InternalTopic extends CompactedTopic {
 export async function ensureInternalTopic(
   admin: Admin,
   clock: Clock,
-  topic: InternalTopic,
+  topic: WorkerTopic,
   timeoutMs: number,
   isWanted: () => boolean = () => true,
   onRetry: (message: string) => void = () => undefined,

@@ -8,7 +8,7 @@ import { BSON_TYPE, RawValue, typeNameOf } from './bson/raw-bson.ts'
 import { parseMongoUri } from './mongodb-uri.ts'
 
 export type MongoDriver = typeof Driver
-export type Namespace = readonly [database: string, collection: string]
+export type MongoNamespace = readonly [database: string, collection: string]
 
 export interface MongoConnection {
   readonly driver: MongoDriver

@@ -3,7 +3,7 @@ import { ConnectionError, isError, messageOf } from '../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { targetOf, type ConnectionValues } from './connection-settings.ts'
-import type { Dialect, Row, Session } from './dialect.ts'
+import type { Dialect, SqlRow, Session } from './dialect.ts'
 import { MysqlDialect } from './dialects/mysql-dialect.ts'
 import { OracleDialect } from './dialects/oracle-dialect.ts'
 import { PostgresDialect } from './dialects/postgres-dialect.ts'
@@ -155,9 +155,9 @@ export class Database {
 }
 
 /** Runs a query whose result is small, outside a transaction. */
-export async function selectAll(session: Session, sql: string): Promise<readonly Row[]> {
+export async function selectAll(session: Session, sql: string): Promise<readonly SqlRow[]> {
   const cursor = await session.openCursor(sql, SMALL_RESULT_ROWS)
-  const all: Row[] = []
+  const all: SqlRow[] = []
   for (let rows = await cursor.read(); rows.length > 0; rows = await cursor.read())
     all.push(...rows)
   return all

@@ -7,7 +7,7 @@ export const UNSET_SCALE = -127
 
 /** A value in a result. Exact numbers and dates are text, unless the database stores them otherwise. */
 export type Cell = null | boolean | number | bigint | string | Buffer
-export type Row = readonly Cell[]
+export type SqlRow = readonly Cell[]
 /** A value to write. */
 export type Parameter = Cell | Decimal | readonly Parameter[]
 
@@ -59,10 +59,10 @@ export interface ResultColumn extends ColumnMapping {
   readonly isOptional: boolean
 }
 
-export interface Cursor {
+export interface SqlCursor {
   readonly columns: readonly ResultColumn[]
   /** Returns the next batch. An empty batch ends the result and releases the cursor. */
-  read(): Promise<readonly Row[]>
+  read(): Promise<readonly SqlRow[]>
 }
 
 /** A column that a sink writes to. */
@@ -102,7 +102,7 @@ export interface Session {
   describe(table: TableId): Promise<TableDefinition | null>
   currentTime(): Promise<Timestamp>
   /** The session must not be used for anything else until the cursor has ended. */
-  openCursor(sql: string, batchRows: number): Promise<Cursor>
+  openCursor(sql: string, batchRows: number): Promise<SqlCursor>
   execute(sql: string): Promise<void>
   begin(): Promise<void>
   /** Has the effect of one statement per row, in order. Must be called in a transaction. */

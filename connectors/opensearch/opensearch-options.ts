@@ -6,7 +6,7 @@ import { parseDocument, scalarText, TIMESTAMP_FIELD, withTimestamp } from '../se
 import { topicToIndex } from '../search/index-names.ts'
 import { errorPolicyOf, readErrorHandling } from '../search/rejected-records.ts'
 import { readTls } from '../search/search-client.ts'
-import type { DataStreamOptions, IdStrategy, SinkOptions } from '../search/sink-options.ts'
+import type { DataStreamOptions, IdStrategy, SearchSinkOptions } from '../search/sink-options.ts'
 import {
   openSearchSettings,
   RESOURCE_MAPPING,
@@ -19,7 +19,7 @@ import {
 const IDLE_TIMEOUT_MS = 60_000
 const TEMPLATE_PRIORITY = 200
 
-export function readOpenSearchOptions(properties: Properties): SinkOptions {
+export function readOpenSearchOptions(properties: Properties): SearchSinkOptions {
   const settings = openSearchSettings.read(properties)
   const tls = readTls(settings, properties, TLS_PREFIX)
   const isStream = usesDataStreams(settings)
@@ -72,7 +72,7 @@ function templatedDataStream(settings: OpenSearchValues): DataStreamOptions {
   }
 }
 
-function routingOf(settings: OpenSearchValues): SinkOptions['routingOf'] {
+function routingOf(settings: OpenSearchValues): SearchSinkOptions['routingOf'] {
   const type = settings['routing.type'].toLowerCase()
   if (type !== 'value') return type === 'key' ? keyText : undefined
   const pointer = settings[ROUTING_PATH] ?? ''

@@ -1,11 +1,11 @@
 import type { SpooledFile } from '../storage/spool.ts'
 
-export type Metadata = Readonly<Record<string, string>>
+export type ObjectMetadata = Readonly<Record<string, string>>
 
 export interface NewObject {
   readonly key: string
   readonly data: SpooledFile
-  readonly metadata?: Metadata
+  readonly metadata?: ObjectMetadata
   readonly tags?: ReadonlyMap<string, string>
   /** Whether to leave an existing object with this key unchanged. */
   readonly keepsExisting: boolean
@@ -15,7 +15,7 @@ export interface NewObject {
 export interface Bucket {
   check(signal: AbortSignal): Promise<void>
   /** Returns null if the object does not exist, or if the credentials may not read it. */
-  readMetadata(key: string, signal: AbortSignal): Promise<Metadata | null>
+  readMetadata(key: string, signal: AbortSignal): Promise<ObjectMetadata | null>
   /** Returns false if an existing object has been kept. */
   put(object: NewObject, signal: AbortSignal): Promise<boolean>
   close(): void

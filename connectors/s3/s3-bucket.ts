@@ -5,7 +5,7 @@ import { ConnectError, RetriableConnectError, type TaskContext } from '../../con
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { loadDriver } from '../common/drivers.ts'
 import { isUnknownHost } from '../common/driver-errors.ts'
-import type { Bucket, Metadata, NewObject } from './bucket.ts'
+import type { Bucket, ObjectMetadata, NewObject } from './bucket.ts'
 import { accessOf } from './s3-access.ts'
 import { explain, isRetriable, nameOf, statusOf } from './s3-errors.ts'
 import type { S3Values } from './s3-settings.ts'
@@ -75,7 +75,7 @@ class S3Bucket implements Bucket {
     }
   }
 
-  async readMetadata(key: string, signal: AbortSignal): Promise<Metadata | null> {
+  async readMetadata(key: string, signal: AbortSignal): Promise<ObjectMetadata | null> {
     const request = { Bucket: this.#name, Key: key, ...this.#customerKey }
     try {
       const head = await this.#send(signal, 0, (options) =>

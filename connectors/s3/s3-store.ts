@@ -4,7 +4,7 @@ import { extractorKind, partitionerKind } from '../storage/partitioners/partitio
 import type { FinishedBatch, FinishedFile, Overlap } from '../storage/store.ts'
 import type { FileNames, PartitionStore, Store } from '../storage/store.ts'
 import { UploadLimit } from '../storage/upload-limit.ts'
-import type { Bucket, Metadata, NewObject } from './bucket.ts'
+import type { Bucket, ObjectMetadata, NewObject } from './bucket.ts'
 import { objectKeysOf } from './object-keys.ts'
 import type { S3Values } from './s3-settings.ts'
 
@@ -126,7 +126,7 @@ function rotatesByClock(values: S3Values): boolean {
   return values['rotate.schedule.interval.ms'] > 0 || (hasInterval && usesWallclock)
 }
 
-function metadataOf({ endOffset, startTimestampMs }: FinishedFile): Metadata {
+function metadataOf({ endOffset, startTimestampMs }: FinishedFile): ObjectMetadata {
   return { [END_OFFSET]: String(endOffset), [START_TIMESTAMP]: String(startTimestampMs) }
 }
 
@@ -134,7 +134,7 @@ function metadataOf({ endOffset, startTimestampMs }: FinishedFile): Metadata {
  * Returns null if there is no object, or if it starts with another record because the topic has
  * been recreated. An object from the original connector is only known to have its first record.
  */
-function endOffsetOf(metadata: Metadata | null, file: FinishedFile): number | null {
+function endOffsetOf(metadata: ObjectMetadata | null, file: FinishedFile): number | null {
   if (metadata === null) return null
   const endOffset = Number(metadata[END_OFFSET])
   if (!Number.isSafeInteger(endOffset) || endOffset < file.startOffset) return file.startOffset

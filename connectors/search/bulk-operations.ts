@@ -15,7 +15,7 @@ import {
 import { quoted } from '../../connect/converters/index.ts'
 import type { DocumentEncoder } from './documents.ts'
 import { indexNameProblem } from './index-names.ts'
-import { followsConfluent, type IdStrategy, type SinkOptions } from './sink-options.ts'
+import { followsConfluent, type IdStrategy, type SearchSinkOptions } from './sink-options.ts'
 
 const MAX_ID_BYTES = 512
 const RETRIES_ON_CONFLICT = 5
@@ -54,7 +54,7 @@ export interface BulkOperation {
 /** Converts the records of one topic to bulk operations. */
 export class OperationBuilder {
   readonly index: string
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #documents: DocumentEncoder
   readonly #idStrategy: IdStrategy
   readonly #target: string
@@ -65,7 +65,7 @@ export class OperationBuilder {
   /** Throws `DataError` if the topic gives an invalid index name. */
   constructor(
     topic: string,
-    options: SinkOptions,
+    options: SearchSinkOptions,
     documents: DocumentEncoder,
     context: PluginContext,
   ) {

@@ -2,7 +2,7 @@ import { ConnectError, type TaskContext } from '../../connect/api/index.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import type { BulkOperation } from './bulk-operations.ts'
 import type { BulkSender } from './bulk-sender.ts'
-import type { SinkOptions } from './sink-options.ts'
+import type { SearchSinkOptions } from './sink-options.ts'
 
 /** Keeps a request below the server's default limit of 100 MB, whatever the settings. */
 const MAX_BATCH_BYTES = 64 * 1024 * 1024
@@ -21,7 +21,7 @@ interface Batch {
  */
 export class BulkQueue {
   readonly #sender: BulkSender
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #context: TaskContext
   readonly #waiting: Batch[] = []
   /** A batch that has failed stays here, so that its offsets are never committed. */
@@ -31,7 +31,7 @@ export class BulkQueue {
   #failure: Error | null = null
   #onProgress: (() => void) | null = null
 
-  constructor(sender: BulkSender, options: SinkOptions, context: TaskContext) {
+  constructor(sender: BulkSender, options: SearchSinkOptions, context: TaskContext) {
     this.#sender = sender
     this.#options = options
     this.#context = context

@@ -9,7 +9,7 @@ import {
   type SearchResponse,
   type ServerError,
 } from './search-client.ts'
-import type { ErrorHandling, SinkOptions } from './sink-options.ts'
+import type { ErrorHandling, SearchSinkOptions } from './sink-options.ts'
 
 const VERSION_CONFLICT = 'version_conflict_engine_exception'
 const UPSERT_CONFLICT =
@@ -31,13 +31,13 @@ interface BulkItem {
 /** Writes one batch, and handles the result of each of its items. */
 export class BulkSender {
   readonly #client: SearchClient
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #rejected: RejectedRecords
   readonly #context: PluginContext
 
   constructor(
     client: SearchClient,
-    options: SinkOptions,
+    options: SearchSinkOptions,
     rejected: RejectedRecords,
     context: PluginContext,
   ) {

@@ -14,7 +14,7 @@ import {
 } from '../../connect/api/index.ts'
 import { quoted } from '../../connect/converters/index.ts'
 import { alreadyExists, parseBody, type SearchClient } from './search-client.ts'
-import { followsConfluent, type SinkOptions } from './sink-options.ts'
+import { followsConfluent, type SearchSinkOptions } from './sink-options.ts'
 
 const FIELD_TYPES = {
   BOOLEAN: 'boolean',
@@ -44,10 +44,10 @@ export interface Indices {
 /** Creates indices, data streams and mappings. Names must have passed `indexNameProblem`. */
 export class IndexAdmin implements Indices {
   readonly #client: SearchClient
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #context: PluginContext
 
-  constructor(client: SearchClient, options: SinkOptions, context: PluginContext) {
+  constructor(client: SearchClient, options: SearchSinkOptions, context: PluginContext) {
     this.#context = context
     this.#client = client
     this.#options = options

@@ -2,7 +2,7 @@
 import { isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'
 import { quoted } from '../../connect/converters/index.ts'
 import { scalarText } from './documents.ts'
-import type { SinkOptions } from './sink-options.ts'
+import type { SearchSinkOptions } from './sink-options.ts'
 
 const METADATA_FIELD = /^_(?:id|index|source|routing|version|seq_no|field_names|ignored)$/
 const DETECTED_DATE = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d[\d:.,]*(?:Z|[+-][\d:]+)?)?$/
@@ -27,9 +27,9 @@ export function fieldNameProblem(names: readonly string[]): string | null {
 export class PredictedMapping {
   /** By dotted path. */
   readonly #types = new Map<string, string>()
-  readonly #product: SinkOptions['product']
+  readonly #product: SearchSinkOptions['product']
 
-  constructor(product: SinkOptions['product']) {
+  constructor(product: SearchSinkOptions['product']) {
     this.#product = product
   }
 

@@ -15,7 +15,7 @@ import {
 import { DocumentEncoder } from './documents.ts'
 import type { Indices } from './indices.ts'
 import { alwaysSkips, type RejectedRecords } from './rejected-records.ts'
-import { followsConfluent, type SinkOptions } from './sink-options.ts'
+import { followsConfluent, type SearchSinkOptions } from './sink-options.ts'
 
 /** Transforms such as TimestampRouter produce ever more topic names. */
 const MAX_CACHED_TOPICS = 1000
@@ -34,7 +34,7 @@ interface TopicState {
 
 /** Converts records to bulk operations and prepares their indices, for a task or a preview. */
 export class RecordPlanner {
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #indices: Indices
   readonly #rejected: RejectedRecords
   readonly #context: PlannerContext
@@ -44,7 +44,7 @@ export class RecordPlanner {
   #hasReportedRouting = false
 
   constructor(
-    options: SinkOptions,
+    options: SearchSinkOptions,
     indices: Indices,
     rejected: RejectedRecords,
     context: PlannerContext,

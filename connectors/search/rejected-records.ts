@@ -8,7 +8,7 @@ import {
 } from '../../connect/api/index.ts'
 import type { BadRecords } from '../common/bad-records.ts'
 import type { CommonValues } from './common-settings.ts'
-import type { ErrorHandling, ErrorPolicy, SinkOptions } from './sink-options.ts'
+import type { ErrorHandling, ErrorPolicy, SearchSinkOptions } from './sink-options.ts'
 
 export const REPORTED_WITHOUT_TOLERANCE =
   'A record that behavior.on.* or drop.invalid.message skips is not reported here. The original reports it to the error log or dead letter queue, which fails the task unless errors.tolerance=all'
@@ -35,7 +35,7 @@ export function readErrorHandling(
   settings: CommonValues & { readonly 'behavior.on.null.values': string },
   properties: Properties,
   { alwaysReports }: Pick<ErrorHandling, 'alwaysReports'>,
-): Pick<SinkOptions, 'onNullValue' | 'onInvalidRecord' | 'onMalformedDocument'> {
+): Pick<SearchSinkOptions, 'onNullValue' | 'onInvalidRecord' | 'onMalformedDocument'> {
   const handle = (policy: ErrorPolicy): ErrorHandling => ({ policy, alwaysReports })
   const dropsInvalid = settings['drop.invalid.message']
   const nullValues = settings['behavior.on.null.values'].toLowerCase()

@@ -15,7 +15,7 @@ import { withPrefix } from '../../src/base/with-prefix.ts'
 import { exchange, type HttpRequest, type HttpResponse } from '../../src/real/http-exchange.ts'
 import { clientTls } from '../../src/real/tls-settings.ts'
 import { parseNodeUrl, type CommonValues } from './common-settings.ts'
-import { followsConfluent, type SinkOptions } from './sink-options.ts'
+import { followsConfluent, type SearchSinkOptions } from './sink-options.ts'
 
 const MAX_BACKOFF_MS = 86_400_000
 /** How long a node that has failed is used only as a last resort. */
@@ -46,13 +46,13 @@ interface SearchNode {
 
 /** Sends REST requests to the nodes of a cluster, with failover and retries. */
 export class SearchClient {
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #context: TaskContext
   readonly #nodes: SearchNode[]
   readonly #headers: Readonly<Record<string, string>>
   readonly #closing = new AbortController()
 
-  constructor(options: SinkOptions, context: TaskContext) {
+  constructor(options: SearchSinkOptions, context: TaskContext) {
     this.#options = options
     this.#context = context
     this.#nodes = nodeUrls(options.settings).map((url) => {

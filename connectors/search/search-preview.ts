@@ -22,14 +22,14 @@ import {
 import { fieldNameProblem, PredictedMapping, type Mapping } from './predicted-mapping.ts'
 import { RecordPlanner } from './record-planner.ts'
 import { alwaysSkips, RejectedRecords, REPORTED_WITHOUT_TOLERANCE } from './rejected-records.ts'
-import type { ErrorHandling, SinkOptions } from './sink-options.ts'
+import type { ErrorHandling, SearchSinkOptions } from './sink-options.ts'
 
 /** These may be placeholders or name files, and do not affect a record. */
 const CONNECTION_SETTING = /^(?:connection|elastic|proxy|kerberos|aws)\./
 
 /** Creates a preview for the connector whose settings `readOptions` understands. */
 export function createSearchPreview(
-  readOptions: (properties: Properties) => SinkOptions,
+  readOptions: (properties: Properties) => SearchSinkOptions,
   properties: Properties,
   context: PreviewContext,
 ): SinkPreview {
@@ -56,14 +56,14 @@ class SearchPreview implements SinkPreview, Indices {
   readonly needsServer = ['the login', 'existing mappings', 'index templates']
   readonly needsSample: boolean
   readonly deleteSetting?: string
-  readonly #options: SinkOptions
+  readonly #options: SearchSinkOptions
   readonly #context: PreviewContext
   readonly #rejected: PreviewRejections
   readonly #planner: RecordPlanner
   readonly #mappings = new Map<string, PredictedMapping>()
   #newMapping: string | null = null
 
-  constructor(options: SinkOptions, properties: Properties, context: PreviewContext) {
+  constructor(options: SearchSinkOptions, properties: Properties, context: PreviewContext) {
     this.#options = options
     this.#context = context
 

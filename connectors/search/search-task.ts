@@ -18,7 +18,7 @@ import { IndexAdmin } from './indices.ts'
 import { RecordPlanner } from './record-planner.ts'
 import { RejectedRecords } from './rejected-records.ts'
 import { SearchClient } from './search-client.ts'
-import type { SinkOptions } from './sink-options.ts'
+import type { SearchSinkOptions } from './sink-options.ts'
 
 /** How long a stopping task waits for responses. The worker's default limit is five seconds. */
 const STOP_GRACE_MS = 3000
@@ -26,7 +26,9 @@ const STOP_GRACE_MS = 3000
 const FAILURE_CHECK_MS = 100
 
 /** Creates a task for the connector whose settings `readOptions` understands. */
-export function createSearchTask(readOptions: (properties: Properties) => SinkOptions): SinkTask {
+export function createSearchTask(
+  readOptions: (properties: Properties) => SearchSinkOptions,
+): SinkTask {
   let sink: SearchSink | undefined
   return {
     start: async (properties, context) => {
@@ -49,7 +51,7 @@ class SearchSink {
   readonly #queue: BulkQueue
   #stopTimer: NodeJS.Timeout | undefined
 
-  constructor(options: SinkOptions, properties: Properties, context: SinkTaskContext) {
+  constructor(options: SearchSinkOptions, properties: Properties, context: SinkTaskContext) {
     this.#context = context
     this.#client = new SearchClient(options, context)
     this.#admin = new IndexAdmin(this.#client, options, context)

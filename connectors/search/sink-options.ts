@@ -26,7 +26,7 @@ export interface DataStreamOptions {
 }
 
 /** The behaviour of a task. Each connector derives it from its own settings. */
-export interface SinkOptions {
+export interface SearchSinkOptions {
   /** The server's name in messages. */
   readonly product: 'Elasticsearch' | 'OpenSearch'
   readonly settings: CommonValues
@@ -59,6 +59,6 @@ export interface SinkOptions {
 }
 
 /** Whether to do what Confluent's connector was observed to do. Aiven's has not been run. */
-export function followsConfluent({ product }: SinkOptions, { strict }: PluginMode): boolean {
+export function followsConfluent({ product }: SearchSinkOptions, { strict }: PluginMode): boolean {
   return strict === true && product === 'Elasticsearch'
 }

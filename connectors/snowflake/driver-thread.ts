@@ -3,8 +3,8 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { isError, messageOf } from '../../src/base/errors.ts'
 import { isSocketFailure } from '../common/driver-errors.ts'
 import { loadDriver } from '../common/drivers.ts'
-import type { Connection, Driver } from './driver-types.ts'
-import type { Bind, Login, ThreadRequest, ThreadResponse, Row } from './session.ts'
+import type { SnowflakeConnection, Driver } from './driver-types.ts'
+import type { Bind, Login, ThreadRequest, ThreadResponse, SnowflakeRow } from './session.ts'
 
 const NETWORK_ERROR = '401001'
 const HTTP_ERROR = '401002'
@@ -20,7 +20,7 @@ const { default: driver } = await loadDriver<{ default: Driver }>(
 // By default, the driver logs to the console and to snowflake.log in the working directory.
 driver.configure({ logLevel: 'OFF' })
 
-let connection: Connection | null = null
+let connection: SnowflakeConnection | null = null
 let hasLoggedIn = false
 
 parentPort?.on('message', (request: ThreadRequest) => {
@@ -32,7 +32,7 @@ parentPort?.on('message', (request: ThreadRequest) => {
   )
 })
 
-async function execute(sqlText: string, binds: readonly Bind[]): Promise<readonly Row[]> {
+async function execute(sqlText: string, binds: readonly Bind[]): Promise<readonly SnowflakeRow[]> {
   const current = (connection ??= await logIn())
   return await new Promise((resolve, reject) => {
     current.execute({
@@ -44,7 +44,7 @@ async function execute(sqlText: string, binds: readonly Bind[]): Promise<readonl
   })
 }
 
-function logIn(): Promise<Connection> {
+function logIn(): Promise<SnowflakeConnection> {
   // The task retries a failed login itself, and logs each attempt.
   const options = { ...(workerData as Login), sfRetryMaxLoginRetries: 0 }
   return new Promise((resolve, reject) => {
@@ -59,7 +59,7 @@ function logIn(): Promise<Connection> {
 }
 
 /** Ending the session rolls back its transaction. A failure leaves that to Snowflake. */
-async function logOut(): Promise<readonly Row[]> {
+async function logOut(): Promise<readonly SnowflakeRow[]> {
   const ended = connection
   connection = null
   if (ended !== null) await new Promise((resolve) => ended.destroy(resolve))

@@ -3,11 +3,11 @@
 
 export interface Driver {
   configure(options: { readonly logLevel: 'OFF' }): void
-  createConnection(options: object): Connection
+  createConnection(options: object): SnowflakeConnection
 }
 
-export interface Connection {
-  connect(done: (error: Error | undefined, connection: Connection) => void): void
+export interface SnowflakeConnection {
+  connect(done: (error: Error | undefined, connection: SnowflakeConnection) => void): void
   execute(statement: {
     readonly sqlText: string
     readonly binds: readonly unknown[]

@@ -19,7 +19,7 @@ import {
 } from '../../connect/api/index.ts'
 import { formatDateStrings } from '../../src/base/dates/calendar.ts'
 import { decimalJson, JSON_TEXT_NAME } from './json-text.ts'
-import type { RowFormat, SinkOptions } from './snowflake-settings.ts'
+import type { RowFormat, SnowflakeSinkOptions } from './snowflake-settings.ts'
 
 const NEEDS_ESCAPE = /[^ !#-[\]-~]/
 /** Leaves room for the enclosing array within 16 MiB, the default length of a VARCHAR. */
@@ -34,11 +34,11 @@ export interface BufferedRow {
 
 /** Encodes records as `{"m":RECORD_METADATA,"c":RECORD_CONTENT}`. A missing member is NULL. */
 export class RowEncoder {
-  readonly #options: SinkOptions
+  readonly #options: SnowflakeSinkOptions
   readonly #writer: VariantWriter
   readonly #headerWriter: VariantWriter
 
-  constructor(options: SinkOptions) {
+  constructor(options: SnowflakeSinkOptions) {
     this.#options = options
     this.#writer = new VariantWriter(options.format)
     this.#headerWriter = new VariantWriter(options.format === 'v4' ? 'v4' : 'snowpipe')

@@ -27,7 +27,7 @@ export interface Login extends AccountUrl {
 }
 
 export type Bind = string | number
-export type Row = readonly unknown[]
+export type SnowflakeRow = readonly unknown[]
 
 type Command =
   | { readonly kind: 'execute'; readonly sqlText: string; readonly binds: readonly Bind[] }
@@ -44,7 +44,7 @@ interface Failure {
 
 export interface ThreadResponse {
   readonly id: number
-  readonly rows?: readonly Row[]
+  readonly rows?: readonly SnowflakeRow[]
   readonly failure?: Failure
 }
 
@@ -68,7 +68,7 @@ export function driverEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
  * cannot cancel its requests and retry timers, and because its logger and environment variables
  * would otherwise be shared with an application that also uses the driver.
  */
-export class Session {
+export class SnowflakeSession {
   readonly #thread: Worker
   readonly #pending = new Map<number, (response: ThreadResponse) => void>()
   #nextId = 0
@@ -91,7 +91,7 @@ export class Session {
   }
 
   /** Rejects with `SnowflakeError`. */
-  execute(sqlText: string, binds: readonly Bind[] = []): Promise<readonly Row[]> {
+  execute(sqlText: string, binds: readonly Bind[] = []): Promise<readonly SnowflakeRow[]> {
     return this.#send({ kind: 'execute', sqlText, binds })
   }
 
@@ -118,7 +118,7 @@ export class Session {
     await this.#thread.terminate()
   }
 
-  #send(command: Command): Promise<readonly Row[]> {
+  #send(command: Command): Promise<readonly SnowflakeRow[]> {
     if (this.#ended !== null) return Promise.reject(new SnowflakeError(this.#ended))
     const id = this.#nextId++
     return new Promise((resolve, reject) => {

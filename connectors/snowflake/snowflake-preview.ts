@@ -6,10 +6,10 @@ import {
 } from '../../connect/api/index.ts'
 import { PreviewBadRecords } from '../common/bad-records.ts'
 import { RowEncoder } from './row-encoder.ts'
-import type { SinkOptions } from './snowflake-settings.ts'
+import type { SnowflakeSinkOptions } from './snowflake-settings.ts'
 
 export function createSnowflakePreview(
-  options: SinkOptions,
+  options: SnowflakeSinkOptions,
   properties: Properties,
   context: PreviewContext,
 ): SinkPreview {

@@ -216,7 +216,7 @@ export type SharedValues = ValuesOf<typeof SHARED>
 /** The original's three implementations, which write slightly different JSON. */
 export type RowFormat = 'snowpipe' | 'streaming' | 'v4'
 
-export interface SinkOptions {
+export interface SnowflakeSinkOptions {
   readonly values: SharedValues
   readonly format: RowFormat
   readonly tables: TableNames
@@ -242,7 +242,10 @@ function readValues<Table extends SettingTable>(
   throw new ConfigError(problem.message, { kind: problem.kind, setting: problem.name })
 }
 
-export function readVersion3(properties: Properties, purpose: Purpose = 'task'): SinkOptions {
+export function readVersion3(
+  properties: Properties,
+  purpose: Purpose = 'task',
+): SnowflakeSinkOptions {
   const values = readValues(version3Settings, properties, purpose)
   const isSnowpipe = values['snowflake.ingestion.method'].toLowerCase() === 'snowpipe'
   const seconds = values['snowflake.streaming.max.client.lag'] ?? values['buffer.flush.time']
@@ -255,7 +258,10 @@ export function readVersion3(properties: Properties, purpose: Purpose = 'task'):
   }
 }
 
-export function readVersion4(properties: Properties, purpose: Purpose = 'task'): SinkOptions {
+export function readVersion4(
+  properties: Properties,
+  purpose: Purpose = 'task',
+): SnowflakeSinkOptions {
   const values = readValues(version4Settings, properties, purpose)
   return {
     values,

@@ -13,15 +13,17 @@ import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-par
 import { BadRecords } from '../common/bad-records.ts'
 import { parseAccountUrl, readPrivateKey } from './login.ts'
 import { RowEncoder, type BufferedRow } from './row-encoder.ts'
-import { Session, SnowflakeError, type Login } from './session.ts'
-import type { SharedValues, SinkOptions } from './snowflake-settings.ts'
+import { SnowflakeSession, SnowflakeError, type Login } from './session.ts'
+import type { SharedValues, SnowflakeSinkOptions } from './snowflake-settings.ts'
 import { OffsetConflictError, partitionKeyOf, TableWriter } from './table-writer.ts'
 
 const NO_WAREHOUSE = '000606'
 const FIRST_BACKOFF_MS = 250
 const MAX_BACKOFF_MS = 30_000
 
-export function createSnowflakeTask(read: (properties: Properties) => SinkOptions): SinkTask {
+export function createSnowflakeTask(
+  read: (properties: Properties) => SnowflakeSinkOptions,
+): SinkTask {
   let sink: SnowflakeSink | undefined
   return {
     start: async (properties, context) => {
@@ -40,11 +42,11 @@ export function createSnowflakeTask(read: (properties: Properties) => SinkOption
 
 /** Buffers a task's rows, and writes them when the buffer is full or old enough. */
 class SnowflakeSink {
-  readonly #options: SinkOptions
+  readonly #options: SnowflakeSinkOptions
   readonly #context: SinkTaskContext
   readonly #badRecords: BadRecords
   readonly #encoder: RowEncoder
-  readonly #session: Session
+  readonly #session: SnowflakeSession
   readonly #writer: TableWriter
   /** By table. */
   readonly #buffer = new Map<string, BufferedRow[]>()
@@ -56,12 +58,12 @@ class SnowflakeSink {
   #retries = 0
   #stopped: Promise<void> | null = null
 
-  constructor(options: SinkOptions, properties: Properties, context: SinkTaskContext) {
+  constructor(options: SnowflakeSinkOptions, properties: Properties, context: SinkTaskContext) {
     this.#options = options
     this.#context = context
     this.#badRecords = new BadRecords(properties, context)
     this.#encoder = new RowEncoder(options)
-    this.#session = new Session(loginOf(options.values))
+    this.#session = new SnowflakeSession(loginOf(options.values))
     this.#writer = new TableWriter(this.#session, context.connector)
     // This also interrupts a statement that is waiting for an unresponsive server.
     context.signal.addEventListener('abort', () => void this.stop(), { once: true })

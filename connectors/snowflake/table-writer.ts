@@ -1,7 +1,7 @@
 import { ConnectError, DataError, type SinkRecord } from '../../connect/api/index.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { BufferedRow } from './row-encoder.ts'
-import { SnowflakeError, type Row, type Session } from './session.ts'
+import { SnowflakeError, type SnowflakeRow, type SnowflakeSession } from './session.ts'
 
 const OFFSETS_TABLE = 'KAFKETTE_SINK_OFFSETS'
 const OFFSET_COLUMNS =
@@ -22,12 +22,12 @@ export class OffsetConflictError extends ConnectError {}
  * MERGE statements on a table one transaction at a time, so only one of two competing tasks wins.
  */
 export class TableWriter {
-  readonly #session: Session
+  readonly #session: SnowflakeSession
   readonly #connector: string
   /** The next offset to write, by table and partition. */
   readonly #offsets = new Map<string, Map<string, number>>()
 
-  constructor(session: Session, connector: string) {
+  constructor(session: SnowflakeSession, connector: string) {
     this.#session = session
     this.#connector = connector
   }
@@ -98,7 +98,7 @@ export class TableWriter {
   }
 
   /** Returns the columns. Looks first, so that an existing table needs no CREATE privilege. */
-  async #ensureTable(table: string, definition: string): Promise<readonly Row[]> {
+  async #ensureTable(table: string, definition: string): Promise<readonly SnowflakeRow[]> {
     try {
       return await this.#session.execute(`DESCRIBE TABLE ${table}`)
     } catch (error) {
@@ -157,7 +157,7 @@ export class TableWriter {
 }
 
 /** `columns` is the result of DESCRIBE TABLE. */
-function checkColumns(table: string, columns: readonly Row[]): void {
+function checkColumns(table: string, columns: readonly SnowflakeRow[]): void {
   for (const wanted of VARIANT_COLUMNS) {
     if (columns.some(([name, type]) => name === wanted && type === 'VARIANT')) continue
     throw new ConnectError(`The table ${table} needs a column ${wanted} of type VARIANT`)

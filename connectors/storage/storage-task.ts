@@ -22,7 +22,7 @@ const MAX_MEMORY_BYTES = 16 * 1024 * 1024
 const BUSY_COMMIT_INTERVAL_MS = 1000
 const MAX_TIMER_MS = 2 ** 31 - 1
 
-export interface Destination {
+export interface StorageDestination {
   readonly layout: FileLayout
   readonly store: Store
 }
@@ -30,7 +30,7 @@ export interface Destination {
 export type OpenDestination = (
   properties: Properties,
   context: SinkTaskContext,
-) => Promise<Destination>
+) => Promise<StorageDestination>
 
 /** The task of the S3 and HDFS sinks. */
 export class StorageTask implements SinkTask {

@@ -3,7 +3,7 @@ import { isYamlMapping } from '../../src/real/yaml-file.ts'
 import { convertValue } from './merge.ts'
 
 /** A value of a Compose file with its location. The accessors throw `ConfigError`. */
-export class Field {
+export class ComposeField {
   readonly value: unknown
   readonly file: string
   readonly #path: string
@@ -27,20 +27,22 @@ export class Field {
     return isYamlMapping(this.value)
   }
 
-  get(key: string): Field {
+  get(key: string): ComposeField {
     const mapping = this.#mapping()
     const value = Object.hasOwn(mapping, key) ? mapping[key] : undefined
-    return new Field(value, this.file, this.#path === '' ? key : `${this.#path}.${key}`)
+    return new ComposeField(value, this.file, this.#path === '' ? key : `${this.#path}.${key}`)
   }
 
-  entries(): [string, Field][] {
+  entries(): [string, ComposeField][] {
     return Object.keys(this.#mapping()).map((key) => [key, this.get(key)])
   }
 
   /** A single value counts as a list of one. */
-  items(): Field[] {
+  items(): ComposeField[] {
     if (!Array.isArray(this.value)) return this.isAbsent ? [] : [this]
-    return this.value.map((item, index) => new Field(item, this.file, `${this.#path}[${index}]`))
+    return this.value.map(
+      (item, index) => new ComposeField(item, this.file, `${this.#path}[${index}]`),
+    )
   }
 
   text(): string {
@@ -55,12 +57,12 @@ export class Field {
   }
 
   /** Converts the value, whether or not it has the tag `!override`. */
-  convert(convert: (field: Field) => unknown): unknown {
+  convert(convert: (field: ComposeField) => unknown): unknown {
     return convertValue(this.value, (value) => convert(this.withValue(value)))
   }
 
-  withValue(value: unknown): Field {
-    return new Field(value, this.file, this.#path)
+  withValue(value: unknown): ComposeField {
+    return new ComposeField(value, this.file, this.#path)
   }
 
   error(message: string): ConfigError {

@@ -2,7 +2,7 @@
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import { findPublished } from '../model/ports.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import type { Skipped } from '../servers/servers.ts'
 
 interface Product {
@@ -60,7 +60,7 @@ export interface KafkaUi extends Pick<Skipped, 'service' | 'notes'> {
 }
 
 /** The selected UIs that publish a port. */
-export function findKafkaUis({ skipped, clusters }: Plan): readonly KafkaUi[] {
+export function findKafkaUis({ skipped, clusters }: ProjectPlan): readonly KafkaUi[] {
   const candidates = clusters.filter(({ brokers }) => brokers.length > 0)
   const [first] = candidates
 

@@ -1,12 +1,12 @@
 import type { PortRange } from '../model/ports.ts'
-import type { Field } from './field.ts'
+import type { ComposeField } from './field.ts'
 
 const LARGEST_PORT = 65_535
 /** `[[HOST_IP:]PUBLISHED:]TARGET[/PROTOCOL]`, where an IPv6 address may be in brackets. */
 const SHORT_SYNTAX = /^(?:(?:\[?([\da-f.:]*)\]?:)?([\d-]*):)?([\d-]+)(?:\/(tcp|udp|sctp))?$/i
 
 /** Parses an item of `ports`. Returns nothing for a protocol other than TCP. */
-export function parsePorts(field: Field): PortRange[] {
+export function parsePorts(field: ComposeField): PortRange[] {
   const parts = field.isMapping
     ? ['host_ip', 'published', 'target', 'protocol'].map((key) => field.get(key).optionalText())
     : SHORT_SYNTAX.exec(field.text().trim())?.slice(1)

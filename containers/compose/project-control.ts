@@ -8,7 +8,7 @@ import { findSecuredServer } from '../servers/cluster-services.ts'
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import { findKafkaUis, type KafkaUi } from './kafka-uis.ts'
 import { isLocalHost } from '../network/local-hosts.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
 import type { RunningProject } from '../servers/running-project.ts'
 
@@ -33,7 +33,7 @@ export interface ClusterControl {
 
 export class ProjectControl {
   token: string | undefined
-  readonly #plan: Plan
+  readonly #plan: ProjectPlan
   readonly #options: ProjectControlOptions
   readonly #clusters: readonly KafkaCluster[]
   readonly #isRequested: boolean
@@ -41,7 +41,7 @@ export class ProjectControl {
   readonly #forwarders: PortForwarder[] = []
 
   /** Adds a note to each Kafka UI in the plan. Throws `ConfigError`. */
-  constructor(plan: Plan, options: ProjectControlOptions) {
+  constructor(plan: ProjectPlan, options: ProjectControlOptions) {
     const { controlPort, dashboardPort, dashboard } = options
     this.#plan = plan
     this.#options = options

@@ -5,7 +5,7 @@ import { basename, delimiter, dirname, join, relative, resolve } from 'node:path
 import { ConfigError } from '../../src/base/errors.ts'
 import { isYamlMapping, readYamlDocuments } from '../../src/real/yaml-file.ts'
 import { readEnvFile } from './env-file.ts'
-import { Field } from './field.ts'
+import { ComposeField } from './field.ts'
 import { interpolate, type Variables } from './interpolation.ts'
 import { applyReplacements, merge, MERGE_TAGS } from './merge.ts'
 import { hostPath, normalizeService, type ServiceDefinition } from './service-definition.ts'
@@ -115,7 +115,7 @@ function findDefaultFiles(start: string): string[] {
 
 class Loader {
   readonly #cwd: string
-  readonly #documents = new Map<string, Field[]>()
+  readonly #documents = new Map<string, ComposeField[]>()
   #files = 0
   #services = 0
   #characters = 0
@@ -125,19 +125,19 @@ class Loader {
   }
 
   /** Reads a file once, because it may be a pipe. */
-  read(path: string): Field[] {
+  read(path: string): ComposeField[] {
     const known = this.#documents.get(path)
     if (known !== undefined) return known
     const name = relative(this.#cwd, path).startsWith('..') ? path : relative(this.#cwd, path)
     const documents = readYamlDocuments(path, MERGE_TAGS).map((value) => {
-      const entries = new Field(value, name).entries()
+      const entries = new ComposeField(value, name).entries()
       // The first Compose format has its services at the top level.
       const isLegacy =
         entries.every(([key, field]) => field.isMapping && key !== 'services') &&
         entries.some(([, field]) => !field.get('image').isAbsent || !field.get('build').isAbsent)
       const unknown = entries.find(([key]) => !TOP_LEVEL.test(key))
       if (isLegacy || unknown === undefined) {
-        return new Field(isLegacy ? { services: value } : value, name)
+        return new ComposeField(isLegacy ? { services: value } : value, name)
       }
       throw unknown[1].error('unknown top-level key; a service belongs under "services"')
     })
@@ -161,8 +161,11 @@ class Loader {
     return merged
   }
 
-  #convert(document: Field, scope: Scope): unknown {
-    const section = (key: string, convert: (item: Field, name: string) => unknown): unknown =>
+  #convert(document: ComposeField, scope: Scope): unknown {
+    const section = (
+      key: string,
+      convert: (item: ComposeField, name: string) => unknown,
+    ): unknown =>
       document.get(key).convert((items) =>
         Object.fromEntries(
           items
@@ -171,7 +174,7 @@ class Loader {
             .map(([name, item]) => [name, item.convert((each) => convert(each, name))]),
         ),
       )
-    const fileSource = (raw: Field): FileSource => {
+    const fileSource = (raw: ComposeField): FileSource => {
       const item = this.#interpolate(raw, scope)
       const [file, variable] = ['file', 'environment'].map((key) => item.get(key).optionalText())
       if (file !== undefined) return { path: hostPath(file, scope.directory) }
@@ -189,8 +192,12 @@ class Loader {
     }
   }
 
-  #include(item: Field, { variables, directory }: Scope, includers: readonly string[]): unknown {
-    const paths = (field: Field): string[] =>
+  #include(
+    item: ComposeField,
+    { variables, directory }: Scope,
+    includers: readonly string[],
+  ): unknown {
+    const paths = (field: ComposeField): string[] =>
       field.items().map((each) => hostPath(each.text(), directory))
     const option = (key: string): string[] => (item.isMapping ? paths(item.get(key)) : [])
     const files = item.isMapping ? option('path') : paths(item)
@@ -203,7 +210,12 @@ class Loader {
     return applyReplacements(this.load(files, scope, includers))
   }
 
-  #service(raw: Field, document: Field, scope: Scope, chain: readonly string[]): unknown {
+  #service(
+    raw: ComposeField,
+    document: ComposeField,
+    scope: Scope,
+    chain: readonly string[],
+  ): unknown {
     if (chain.includes(raw.location)) throw raw.error('the service extends itself')
     if (chain.length > MAX_EXTENDS_DEPTH) throw raw.error('"extends" is nested more than 32 deep')
     const service = this.#interpolate(raw, scope)
@@ -225,8 +237,8 @@ class Loader {
     return merge(applyReplacements(base), own)
   }
 
-  #interpolate(root: Field, { variables }: Scope): Field {
-    const expand = (field: Field): unknown => {
+  #interpolate(root: ComposeField, { variables }: Scope): ComposeField {
+    const expand = (field: ComposeField): unknown => {
       const { value } = field
       const result = typeof value === 'string' ? interpolate(value, variables, field.location) : ''
       // Each value counts too, because a large service can be extended many times.

@@ -2,7 +2,7 @@
 import { homedir } from 'node:os'
 import { posix, resolve } from 'node:path'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import type { Field } from './field.ts'
+import type { ComposeField } from './field.ts'
 import { Replacement } from './merge.ts'
 import type { PortRange } from '../model/ports.ts'
 import { parsePorts } from './port-syntax.ts'
@@ -49,11 +49,11 @@ export interface BuildDefinition {
   readonly args?: Readonly<Record<string, string | null>>
 }
 
-type Converter = (field: Field, directory: string) => unknown
+type Converter = (field: ComposeField, directory: string) => unknown
 type Converters = Readonly<Record<string, Converter>>
 
-const text = (field: Field): string => field.text()
-const texts = (field: Field): string[] => field.items().map(text)
+const text = (field: ComposeField): string => field.text()
+const texts = (field: ComposeField): string[] => field.items().map(text)
 
 const BUILD: Converters = {
   context: (field, directory) => hostPath(field.text(), directory),
@@ -111,7 +111,7 @@ const SERVICE: Readonly<Record<keyof ServiceDefinition, Converter>> = {
 }
 
 /** Returns a `ServiceDefinition` that may still contain replacements. */
-export function normalizeService(service: Field, directory: string): unknown {
+export function normalizeService(service: ComposeField, directory: string): unknown {
   for (const [key, field] of service.entries()) {
     // A misspelled or wrongly indented attribute would otherwise be dropped silently.
     if (Object.hasOwn(SERVICE, key) || key.startsWith('x-') || OTHER_ATTRIBUTES.test(key)) continue
@@ -135,7 +135,7 @@ export function hostPath(path: string, directory: string): string {
   return resolve(directory, path.replace(/^~(?=$|[/\\])/, homedir))
 }
 
-function convertAll(mapping: Field, converters: Converters, directory: string): unknown {
+function convertAll(mapping: ComposeField, converters: Converters, directory: string): unknown {
   return Object.fromEntries(
     Object.entries(converters)
       .filter(([key]) => !mapping.get(key).isAbsent)
@@ -144,7 +144,7 @@ function convertAll(mapping: Field, converters: Converters, directory: string): 
 }
 
 /** Accepts a mapping, or a list of `NAME=value` and `NAME`. */
-function assignments(field: Field, separator: RegExp): unknown {
+function assignments(field: ComposeField, separator: RegExp): unknown {
   if (field.isMapping) return byName(field, (value) => value.optionalText() ?? null)
   if (!Array.isArray(field.value)) throw field.error('expected a mapping or a list')
   return Object.fromEntries(
@@ -156,7 +156,7 @@ function assignments(field: Field, separator: RegExp): unknown {
 }
 
 /** Accepts a mapping, or a list of names. */
-function byName(field: Field, convert: (value: Field) => unknown): unknown {
+function byName(field: ComposeField, convert: (value: ComposeField) => unknown): unknown {
   return Object.fromEntries(
     field.isMapping
       ? field.entries().map(([name, value]) => [name, value.convert(convert)])
@@ -170,7 +170,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t' }
  * Compose splits a string at spaces outside quotes, and drops everything from the first shell
  * operator. Commands are never merged.
  */
-function commandWords(field: Field): Replacement {
+function commandWords(field: ComposeField): Replacement {
   if (Array.isArray(field.value)) return new Replacement(texts(field))
   const words: string[] = []
   let word: string | null = null
@@ -192,12 +192,12 @@ function commandWords(field: Field): Replacement {
   return new Replacement(word === null ? words : [...words, word])
 }
 
-function healthCommand(field: Field): Replacement {
+function healthCommand(field: ComposeField): Replacement {
   const [kind, ...words] = Array.isArray(field.value) ? texts(field) : ['CMD-SHELL', field.text()]
   return new Replacement(kind === 'CMD-SHELL' ? ['sh', '-c', words.join(' ')] : words)
 }
 
-function parseVolume(item: Field, directory: string): [string, string | null] {
+function parseVolume(item: ComposeField, directory: string): [string, string | null] {
   if (item.isMapping) {
     const isBind = item.get('type').optionalText() === 'bind'
     const source = isBind ? hostPath(item.get('source').text(), directory) : null
@@ -211,7 +211,7 @@ function parseVolume(item: Field, directory: string): [string, string | null] {
   return [posix.resolve('/', target ?? source), isBind ? hostPath(source, directory) : null]
 }
 
-function fileReferences(field: Field, directory: string): unknown {
+function fileReferences(field: ComposeField, directory: string): unknown {
   return Object.fromEntries(
     field.items().map((item) => {
       const source = (item.isMapping ? item.get('source') : item).text()

@@ -5,7 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import * as v from 'valibot'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { within } from '../../src/real/until.ts'
-import type { LogEntry } from '../engine/container-log.ts'
+import type { ContainerLogEntry } from '../engine/container-log.ts'
 import { CANNOT_RUN } from '../model/docker-conventions.ts'
 import type { Container } from '../engine/container.ts'
 import type { Engine } from '../engine/engine.ts'
@@ -165,7 +165,7 @@ async function sendLog(
   const hasTimestamps = flag(request, 'timestamps')
   const stream = new OutputStream(reply, options.hasTerminal === true)
 
-  const send = ({ stream: name, data, timeMs }: LogEntry): void => {
+  const send = ({ stream: name, data, timeMs }: ContainerLogEntry): void => {
     if (!isWanted[name] || timeMs < sinceMs || timeMs > untilMs) return
 
     const time = hasTimestamps ? `${new Date(timeMs).toISOString()} ` : ''

@@ -1,7 +1,7 @@
 // Sends a process's output, either as an HTTP response or on a connection that has left HTTP.
 import type { Duplex, Writable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
-import type { LogEntry } from '../engine/container-log.ts'
+import type { ContainerLogEntry } from '../engine/container-log.ts'
 import { frameOf } from './frames.ts'
 import { upgrades } from './requests.ts'
 
@@ -42,7 +42,7 @@ export class OutputStream {
     return this.#closed.signal
   }
 
-  write(stream: LogEntry['stream'], output: string | Buffer): void {
+  write(stream: ContainerLogEntry['stream'], output: string | Buffer): void {
     const data = Buffer.from(output)
     if (data.length === 0) return
     if (this.#hasTerminal)

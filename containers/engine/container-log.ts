@@ -4,7 +4,7 @@ const MAX_BYTES = 8 * 2 ** 20
 const ENTRY_BYTES = 200
 const NEWLINE = 0x0a
 
-export interface LogEntry {
+export interface ContainerLogEntry {
   readonly stream: 'stdout' | 'stderr'
   /** At most one line. */
   readonly data: Buffer
@@ -13,15 +13,15 @@ export interface LogEntry {
 
 /** Keeps the last 8 MiB. */
 export class ContainerLog {
-  readonly #entries: LogEntry[] = []
-  readonly #followers = new Set<(entry: LogEntry) => void>()
+  readonly #entries: ContainerLogEntry[] = []
+  readonly #followers = new Set<(entry: ContainerLogEntry) => void>()
   #bytes = 0
 
-  get entries(): readonly LogEntry[] {
+  get entries(): readonly ContainerLogEntry[] {
     return this.#entries
   }
 
-  write(stream: LogEntry['stream'], output: string | Buffer): void {
+  write(stream: ContainerLogEntry['stream'], output: string | Buffer): void {
     let rest = Buffer.from(output)
     while (rest.length > 0) {
       const length = rest.indexOf(NEWLINE) + 1 || rest.length
@@ -31,12 +31,12 @@ export class ContainerLog {
   }
 
   /** Returns a function that ends the subscription. */
-  follow(listener: (entry: LogEntry) => void): () => void {
+  follow(listener: (entry: ContainerLogEntry) => void): () => void {
     this.#followers.add(listener)
     return () => this.#followers.delete(listener)
   }
 
-  #append(entry: LogEntry): void {
+  #append(entry: ContainerLogEntry): void {
     this.#entries.push(entry)
     this.#bytes += entry.data.length + ENTRY_BYTES
     while (this.#bytes > MAX_BYTES)

@@ -10,8 +10,8 @@ import { ProgramCalls } from '../init/program-calls.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { changesSecurity, locate, printable, ScriptReport } from '../init/script-report.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import type { Call, Output, ProcessOptions } from '../shell/command.ts'
-import { Shell, type Outcome } from '../shell/shell.ts'
+import type { CommandCall, Output, ProcessOptions } from '../shell/command.ts'
+import { Shell, type ShellOutcome } from '../shell/shell.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 import { RunningServers } from './running-servers.ts'
@@ -116,12 +116,12 @@ export async function runProcess(
 }
 
 /** Returns null if the whole process ran. */
-function findGap(outcome: Outcome, skippedProgram: string | null): string | null {
+function findGap(outcome: ShellOutcome, skippedProgram: string | null): string | null {
   if (outcome.kind === 'stopped') return locate(outcome.at, outcome.reason)
   return skippedProgram === null ? null : `its result is unknown without ${skippedProgram}`
 }
 
-function hostname({ address, spec }: Container, { args }: Call): Output {
+function hostname({ address, spec }: Container, { args }: CommandCall): Output {
   const isAddress = args.some((arg) => /^(-[iI]|--ip-address|--all-ip-addresses)$/.test(arg))
   return { exitCode: 0, stdout: `${isAddress ? address : spec.hostname}\n` }
 }

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../fixture/index.ts'
 import type { ServerOptions } from '../servers/plan.ts'
 import { newPassword } from '../servers/rest-process.ts'
-import type { RunOptions } from '../servers/running-project.ts'
+import type { ProjectRunOptions } from '../servers/running-project.ts'
 import { ContainerNetwork } from './container-network.ts'
 import type { Container } from './container.ts'
 
@@ -12,7 +12,7 @@ const DIAGNOSED_CLUSTERS = 10
 export interface EngineOptions
   extends
     Pick<ServerOptions, 'scratch' | 'protocol' | 'lenient' | 'trustConnectors'>,
-    Pick<RunOptions, 'programs' | 'logLevel' | 'trace'> {
+    Pick<ProjectRunOptions, 'programs' | 'logLevel' | 'trace'> {
   /** Tells the user, who may never see a container's log. */
   readonly print: (subject: string, line: string) => void
 }

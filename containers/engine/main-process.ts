@@ -12,7 +12,7 @@ import { UnsupportedCall } from '../model/program.ts'
 import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
 import { findRoute } from '../network/routes.ts'
 import type { FormClusters } from '../servers/servers.ts'
-import type { Call } from '../shell/command.ts'
+import type { CommandCall } from '../shell/command.ts'
 import { CANNOT_RUN } from '../model/docker-conventions.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
@@ -154,7 +154,7 @@ export class MainProcess {
   }
 
   /** Throws `UnsupportedCall`. */
-  #onLauncher(call: Call, words: readonly string[]): void {
+  #onLauncher(call: CommandCall, words: readonly string[]): void {
     const { spec, address } = this.#container
     const launch = readLaunch(call, words)
     const { environment: env, files } = launch

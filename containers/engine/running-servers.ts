@@ -1,11 +1,11 @@
 // The servers that the programs of a running container reach: its own, and those of its neighbours.
 import { within } from '../../src/real/until.ts'
 import { listenerDestination } from '../init/listener-destination.ts'
-import type { InitialUsers, Lookup, ServerAccess } from '../init/program-calls.ts'
-import { findTarget, type Target } from '../init/targets.ts'
+import type { InitialUsers, ProgramLookup, ServerAccess } from '../init/program-calls.ts'
+import { findTarget, type InitTarget } from '../init/targets.ts'
 import {
   UnsupportedCall,
-  type Address,
+  type ProgramAddress,
   type Destination,
   type SuperUser,
 } from '../model/program.ts'
@@ -17,7 +17,7 @@ import type { Container } from './container.ts'
 /** Kafka's default for default.api.timeout.ms. */
 const RETRY_TIMEOUT_MS = 60_000
 
-type ServerTarget = Extract<Target, { server: unknown }>
+type ServerTarget = Extract<InitTarget, { server: unknown }>
 
 interface Process {
   readonly signal: AbortSignal
@@ -41,7 +41,7 @@ export class RunningServers implements ServerAccess {
   }
 
   /** As in an init script, a program waits for a server that is starting. */
-  resolve(address: Address, { retries, warn, repeatAfter }: Lookup): Destination {
+  resolve(address: ProgramAddress, { retries, warn, repeatAfter }: ProgramLookup): Destination {
     const { signal, onLookup } = this.#process
     const destination = this.#destinationOf(address, warn)
     onLookup?.()
@@ -59,7 +59,7 @@ export class RunningServers implements ServerAccess {
   }
 
   /** Whether a connection would succeed. It starts no server. */
-  isOpen(address: Address): boolean {
+  isOpen(address: ProgramAddress): boolean {
     const server = this.#findServer(address)?.target.server
     const isLazy = server !== undefined && this.#own.lazyServers.includes(server)
     return isLazy
@@ -67,7 +67,7 @@ export class RunningServers implements ServerAccess {
       : this.#destinationOf(address, () => undefined).kind !== 'closed'
   }
 
-  #destinationOf(address: Address, warn: Lookup['warn']): Destination {
+  #destinationOf(address: ProgramAddress, warn: ProgramLookup['warn']): Destination {
     const found = this.#findServer(address)
     if (found !== null) return serverDestination(found.project, found.target, warn)
 
@@ -81,7 +81,7 @@ export class RunningServers implements ServerAccess {
     return other?.kind === 'skipped' ? other : { kind: 'external' }
   }
 
-  isWrongLocalhost(address: Address): boolean {
+  isWrongLocalhost(address: ProgramAddress): boolean {
     const { target } = (isLocalHost(address.host) && this.#findServer(address)) || {}
     return (
       target?.kind === 'listener' &&
@@ -90,7 +90,7 @@ export class RunningServers implements ServerAccess {
     )
   }
 
-  initialUsers(zookeeper: Address | null): InitialUsers | null {
+  initialUsers(zookeeper: ProgramAddress | null): InitialUsers | null {
     const owner = zookeeper === null ? this.#own : this.#network.find(this.#own, zookeeper.host)
     if (owner === undefined || (zookeeper !== null && owner.zookeeper?.port !== zookeeper.port))
       return null
@@ -111,7 +111,7 @@ export class RunningServers implements ServerAccess {
     return Promise.all(this.#projects().map((project) => project.awaitMetadata()))
   }
 
-  #startOf(address: Address): Promise<void> | null {
+  #startOf(address: ProgramAddress): Promise<void> | null {
     const named = this.#network.find(this.#own, address.host)
     if (named?.serverStart !== null) return named?.serverStart ?? null
 
@@ -121,7 +121,7 @@ export class RunningServers implements ServerAccess {
   }
 
   /** A container's command cannot launch its server while it waits for it. */
-  #launchOf(address: Address): Promise<void> | null {
+  #launchOf(address: ProgramAddress): Promise<void> | null {
     const named = this.#network.find(this.#own, address.host)
     const launch = named === this.#own && this.#process.isMain ? null : (named?.launching ?? null)
     return launch === null || this.#awaited.has(launch) ? null : launch
@@ -133,7 +133,7 @@ export class RunningServers implements ServerAccess {
   }
 
   /** Prefers a running server, because every broker of a cluster stands for its ZooKeeper. */
-  #findServer(address: Address): { project: RunningProject; target: ServerTarget } | null {
+  #findServer(address: ProgramAddress): { project: RunningProject; target: ServerTarget } | null {
     const isReachable = this.#network.find(this.#own, address.host) !== undefined
     const found = this.#projects().flatMap((project) => {
       if (!isReachable && project !== this.#own.project) return []
@@ -159,7 +159,7 @@ const EMPTY_ZOOKEEPER: Destination = {
 function serverDestination(
   project: RunningProject,
   target: ServerTarget,
-  warn: Lookup['warn'],
+  warn: ProgramLookup['warn'],
 ): Destination {
   const { server } = target
   if (!project.isRunning(server))

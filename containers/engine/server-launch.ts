@@ -5,12 +5,12 @@ import { ensureDirectory } from '../../src/real/data-directory.ts'
 import { poll } from '../../src/real/until.ts'
 import { formClusters, isMember } from '../images/clusters.ts'
 import { namedBrokerImage } from '../images/identify.ts'
-import type { Service as Translation } from '../images/index.ts'
+import type { ImageService as Translation } from '../images/index.ts'
 import { CONNECT_READY_LINE, nodeReadyLines, REGISTRY_READY_LINE } from '../images/ready-lines.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
 import { hasRole, idOf } from '../servers/kafka-clusters.ts'
-import { planContainers, type Plan } from '../servers/plan.ts'
+import { planContainers, type ProjectPlan } from '../servers/plan.ts'
 import { RunningProject } from '../servers/running-project.ts'
 import type { FormClusters, Server } from '../servers/servers.ts'
 import type { Container } from './container.ts'
@@ -120,11 +120,11 @@ async function planLaunch(
   context: EngineContext,
   spec: ContainerSpec,
   form: FormClusters,
-): Promise<Plan> {
+): Promise<ProjectPlan> {
   const scratch = directoryOf(container, context)
   const joining = { routesFile: context.network.routesFileOf(container), formClusters: form }
   const project = { name: spec.name, files: ['The container'], services: [spec] }
-  const plan = (): Promise<Plan> =>
+  const plan = (): Promise<ProjectPlan> =>
     planContainers(project, { ...context.options, scratch, joining })
   ensureDirectory(scratch)
 

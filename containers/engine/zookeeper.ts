@@ -1,6 +1,11 @@
 // A KRaft controller stands in for a ZooKeeper container, and the brokers that name it form one cluster.
 import { ConfigError } from '../../src/base/errors.ts'
-import { nextBrokerId, splitRoles, type Member, type SharedController } from '../images/clusters.ts'
+import {
+  nextBrokerId,
+  splitRoles,
+  type ClusterMember,
+  type SharedController,
+} from '../images/clusters.ts'
 import type { BrokerService } from '../images/index.ts'
 
 export class ZooKeeper {
@@ -26,7 +31,7 @@ export class ZooKeeper {
   }
 
   /** Returns the member as a KRaft broker. Throws `ConfigError`. */
-  join(containerId: string, member: Member, chroot: string): BrokerService {
+  join(containerId: string, member: ClusterMember, chroot: string): BrokerService {
     this.#chroot ??= chroot
     if (chroot !== this.#chroot) {
       throw new ConfigError('Clusters with different chroot paths need a ZooKeeper container each')

@@ -10,11 +10,18 @@ import {
   usedProtocols,
 } from './listeners.ts'
 import { defaultsFor } from './select-release.ts'
-import type { BrokerService, Membership, Note, Properties, ScramUser, Service } from './service.ts'
+import type {
+  BrokerService,
+  Membership,
+  Note,
+  Properties,
+  ScramUser,
+  ImageService,
+} from './service.ts'
 import { splitList } from './variables.ts'
 import { interBrokerUsers, zookeeperAddresses } from './zookeeper-mode.ts'
 
-export type Member = BrokerService & { readonly membership: Membership }
+export type ClusterMember = BrokerService & { readonly membership: Membership }
 
 /** Chooses the address of a listener that is added to a broker, apart from the ports in use. */
 export type ChooseAddress = (
@@ -40,11 +47,11 @@ const BROKER_ONLY =
  * finds its brokers through ZooKeeper gets their addresses.
  */
 export function formClusters(
-  services: readonly Service[],
+  services: readonly ImageService[],
   chooseAddress: ChooseAddress = firstUnusedPort,
-): readonly Service[] {
+): readonly ImageService[] {
   const members = services.filter(isMember)
-  const formed = new Map<Service, Service>(
+  const formed = new Map<ImageService, ImageService>(
     linkedGroups(members, ({ membership }) => membership.addresses).flatMap((group) => [
       ...formCluster(group, chooseAddress),
     ]),
@@ -76,7 +83,7 @@ export function nextBrokerId(taken: readonly string[], style: Membership['style'
  * that start one by one cannot be voters, because the quorum is static.
  */
 export function splitRoles(
-  member: Member,
+  member: ClusterMember,
   id: string,
   { host, password, users }: SharedController,
 ): { readonly broker: BrokerService; readonly controller: BrokerService } {
@@ -120,18 +127,18 @@ export function splitRoles(
   }
 }
 
-export function isMember(service: Service): service is Member {
+export function isMember(service: ImageService): service is ClusterMember {
   return service.kind === 'broker' && service.membership !== null
 }
 
-function sharesAddress({ membership }: Member, addresses: readonly string[]): boolean {
+function sharesAddress({ membership }: ClusterMember, addresses: readonly string[]): boolean {
   return membership.addresses.some((address) => addresses.includes(address))
 }
 
 function formCluster(
-  group: readonly Member[],
+  group: readonly ClusterMember[],
   chooseAddress: ChooseAddress,
-): ReadonlyMap<Member, BrokerService> {
+): ReadonlyMap<ClusterMember, BrokerService> {
   const isSecured = group.some(
     ({ properties }) =>
       Boolean(properties['authorizer.class.name']) ||
@@ -173,7 +180,7 @@ function formCluster(
   )
 }
 
-function assignIds(group: readonly Member[]): readonly string[] {
+function assignIds(group: readonly ClusterMember[]): readonly string[] {
   const given = group.map(({ properties }) => properties['node.id']?.trim())
   const taken = given.filter((id) => id !== undefined)
   return given.map((id) => {
@@ -187,7 +194,7 @@ function assignIds(group: readonly Member[]): readonly string[] {
 
 /** Adds the controller listener, and for Redpanda the listener of replicas and the registry. */
 function addListeners(
-  { properties: given, membership, registry }: Member,
+  { properties: given, membership, registry }: ClusterMember,
   password: string | null,
   chooseAddress: ChooseAddress,
 ): { properties: Properties; registry: Properties | null; controller: string } {
@@ -264,7 +271,7 @@ function redpandaReplication(brokers: number): Properties {
 function findBrokers(
   given: Properties,
   notes: readonly Note[],
-  members: readonly Member[],
+  members: readonly ClusterMember[],
 ): { readonly properties: Properties; readonly notes: readonly Note[] } {
   const { 'kafkastore.connection.url': url, ...properties } = given
   if (url === undefined) return { properties, notes }

@@ -6,7 +6,7 @@ import type { Draft } from './draft.ts'
 import { splitList } from './variables.ts'
 
 /** An entry of a list such as `kafka_api`. */
-export type Endpoint = Readonly<Record<string, unknown>>
+export type RedpandaEndpoint = Readonly<Record<string, unknown>>
 
 const NODE_FILE = '/etc/redpanda/redpanda.yaml'
 const CLUSTER_FILE = '/etc/redpanda/.bootstrap.yaml'
@@ -80,7 +80,7 @@ export class RedpandaConfig {
   }
 
   /** Redpanda accepts one entry in place of a list. */
-  takeEndpoints(name: string): readonly Endpoint[] {
+  takeEndpoints(name: string): readonly RedpandaEndpoint[] {
     const entries = [this.take(name) ?? []].flat()
     if (entries.every(isObject)) return entries
     throw new ConfigError(`${name} must be a list of mappings`)
@@ -156,7 +156,7 @@ function parseValue(text: string): unknown {
   }
 }
 
-function parseAddress(flag: string, text: string): Endpoint {
+function parseAddress(flag: string, text: string): RedpandaEndpoint {
   const [, name, address, port, method] = ADDRESS.exec(text) ?? []
   if (address === undefined) {
     throw new ConfigError(`--${flag} has "${text}"; expected [name://]host:port`)

@@ -4,14 +4,14 @@ import { weakenedSecurity } from '../../src/base/restrictions.ts'
 import type { Draft } from './draft.ts'
 import { loginConfig } from './jaas.ts'
 import { settingPrefix } from './listeners.ts'
-import { isTrue, textOf, type Endpoint, type RedpandaConfig } from './redpanda-config.ts'
+import { isTrue, textOf, type RedpandaEndpoint, type RedpandaConfig } from './redpanda-config.ts'
 import type { Properties } from './service.ts'
 import { STANDARD_AUTHORIZER } from './zookeeper-mode.ts'
 
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
 
 /** Redpanda's listener names are free text, and say nothing about the protocol. */
-export function listenerName(endpoint: Endpoint): string {
+export function listenerName(endpoint: RedpandaEndpoint): string {
   return textOf(endpoint['name']).toUpperCase().replaceAll(/\W/g, '_') || 'PLAINTEXT'
 }
 
@@ -19,7 +19,7 @@ export function listenerName(endpoint: Endpoint): string {
 export function secureListeners(
   draft: Draft,
   config: RedpandaConfig,
-  endpoints: readonly Endpoint[],
+  endpoints: readonly RedpandaEndpoint[],
 ): void {
   const isSaslOn = config.takeFlag('redpanda.enable_sasl') ?? false
   const authorizes = config.takeFlag('redpanda.kafka_enable_authorization')
@@ -82,7 +82,7 @@ export function takeTls(
   draft: Draft,
   config: RedpandaConfig,
   property: string,
-  endpoints: readonly Endpoint[],
+  endpoints: readonly RedpandaEndpoint[],
 ): ReadonlyMap<string, Properties> {
   const names = new Set(endpoints.map(listenerName))
   const stores = config.takeEndpoints(property).filter((each) => isTrue(each['enabled']))
@@ -94,7 +94,7 @@ export function takeTls(
   return new Map(stores.map((store) => [listenerName(store), readTls(draft, property, store)]))
 }
 
-function readTls(draft: Draft, property: string, store: Endpoint): Properties {
+function readTls(draft: Draft, property: string, store: RedpandaEndpoint): Properties {
   const read = (field: string): string => {
     const text = draft.service.readFile(textOf(store[field]))
     if (text !== null) return text

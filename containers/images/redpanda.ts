@@ -5,7 +5,12 @@ import { weakenedSecurity } from '../../src/base/restrictions.ts'
 import { rejectUnread } from './broker-image.ts'
 import { checkCommand } from './command.ts'
 import type { Draft } from './draft.ts'
-import { RedpandaConfig, scriptedProperties, textOf, type Endpoint } from './redpanda-config.ts'
+import {
+  RedpandaConfig,
+  scriptedProperties,
+  textOf,
+  type RedpandaEndpoint,
+} from './redpanda-config.ts'
 import { listenerName, secureListeners, takeTls } from './redpanda-security.ts'
 import { RELEASE_VARIABLE, selectRelease } from './select-release.ts'
 import type { BrokerService, Properties } from './service.ts'
@@ -95,13 +100,13 @@ export function translateRedpanda(
   }
 }
 
-function addListeners(draft: Draft, config: RedpandaConfig): readonly Endpoint[] {
+function addListeners(draft: Draft, config: RedpandaConfig): readonly RedpandaEndpoint[] {
   const given = config.takeEndpoints('redpanda.kafka_api')
   const endpoints = given.length > 0 ? given : [{}]
   const advertised = config.takeEndpoints('redpanda.advertised_kafka_api')
-  const format = (endpoint: Endpoint, host: string): string =>
+  const format = (endpoint: RedpandaEndpoint, host: string): string =>
     `${listenerName(endpoint)}://${host}:${textOf(endpoint['port']) || '9092'}`
-  const advertise = (endpoint: Endpoint): string => {
+  const advertise = (endpoint: RedpandaEndpoint): string => {
     const name = listenerName(endpoint)
     const own = advertised.find((each) => listenerName(each) === name) ?? endpoint
     // Redpanda can advertise 0.0.0.0, which clients take for their own machine.
@@ -123,7 +128,7 @@ function registryOf(draft: Draft, config: RedpandaConfig): Properties | null {
     throw weakenedSecurity("Authentication for Redpanda's schema registry is not supported")
   }
 
-  const endpoints: readonly Endpoint[] = given.length > 0 ? given : [{}]
+  const endpoints: readonly RedpandaEndpoint[] = given.length > 0 ? given : [{}]
   const stores = takeTls(draft, config, 'schema_registry.schema_registry_api_tls', endpoints)
   const [tls, ...others] = stores.values()
   if (others.some((each) => !isDeepStrictEqual(each, tls))) {
@@ -148,7 +153,7 @@ function httpTlsOf(draft: Draft, config: RedpandaConfig): ReadonlyMap<number, Pr
 
   for (const api of HTTP_APIS.filter(({ tls }) => config.values.has(tls))) {
     const given = config.takeEndpoints(api.addresses)
-    const endpoints: readonly Endpoint[] = given.length > 0 ? given : [{}]
+    const endpoints: readonly RedpandaEndpoint[] = given.length > 0 ? given : [{}]
     const stores = takeTls(draft, config, api.tls, endpoints)
 
     for (const each of endpoints) {
@@ -166,7 +171,7 @@ function rpcAddresses(draft: Draft, config: RedpandaConfig): readonly string[] {
   )
   const seeds = config
     .takeEndpoints('redpanda.seed_servers')
-    .map((seed) => (seed['host'] ?? seed) as Endpoint)
+    .map((seed) => (seed['host'] ?? seed) as RedpandaEndpoint)
   const named = { address: draft.service.hostname, port: own[0]?.['port'] }
   return [named, ...own, ...seeds]
     .map((each) => `${hostOf(each)}:${textOf(each['port']) || RPC_PORT}`)
@@ -195,6 +200,6 @@ function ignoreRest(draft: Draft, config: RedpandaConfig): void {
   draft.ignore(unknown, 'Kafka has no equivalent', 'warning')
 }
 
-function hostOf(endpoint: Endpoint): string {
+function hostOf(endpoint: RedpandaEndpoint): string {
   return textOf(endpoint['address']) || '0.0.0.0'
 }

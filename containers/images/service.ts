@@ -1,11 +1,12 @@
 // The input and the output of a translation.
 import type { TopicsOption } from '../../fixture/index.ts'
 import type { ReleaseName, ScramUser } from '../../fixture/internal.ts'
+import type { Properties } from '../../src/client/index.ts'
 
 export type { ScramUser }
 
 export type Environment = Readonly<Record<string, string | undefined>>
-export type Properties = Readonly<Record<string, string>>
+export type { Properties }
 
 /** One container, as a Compose file or `docker run` describes it. */
 export interface ServiceDefinition {
@@ -96,4 +97,4 @@ export interface SkippedService {
   readonly notes: readonly Note[]
 }
 
-export type Service = BrokerService | RestService | SkippedService
+export type ImageService = BrokerService | RestService | SkippedService

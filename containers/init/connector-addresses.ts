@@ -3,10 +3,10 @@ import { unescape } from 'node:querystring'
 import { ConfigError } from '../../src/base/errors.ts'
 import { DOCKER_HOSTS, isLocalHost } from '../network/local-hosts.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import { findRoute } from '../network/routes.ts'
 import type { Server } from '../servers/servers.ts'
-import type { Address } from '../model/program.ts'
+import type { ProgramAddress } from '../model/program.ts'
 import { findTarget } from './targets.ts'
 
 export const ADDRESS_SETTING =
@@ -19,7 +19,7 @@ const OTHER_HOST = /proxyHost|MONGODB-(AWS|OIDC)/i
 
 /** `config` has resolved values. Throws `ConfigError`. */
 export function checkAddresses(
-  plan: Plan,
+  plan: ProjectPlan,
   { service, environment }: Server,
   config: Readonly<Record<string, string>>,
 ): void {
@@ -70,7 +70,7 @@ function entriesOf(name: string, value: string): string[] {
   return name === 'mongodb.hosts' ? entries.map((entry) => entry.replace(/^[\w-]+\//, '')) : entries
 }
 
-function isInProject(plan: Plan, worker: ContainerSpec, address: Address): boolean {
+function isInProject(plan: ProjectPlan, worker: ContainerSpec, address: ProgramAddress): boolean {
   const { host } = address
   const { kind } = findTarget(plan, worker, address)
   const isRouted = findRoute(plan.network.routesOf({ service: worker }), address) !== null

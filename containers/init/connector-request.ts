@@ -7,7 +7,7 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import { LOCAL_SOURCES, resolveSettings } from '../../src/real/config-providers.ts'
 import { readLimitedText } from '../../src/real/input-file.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import type { Server } from '../servers/servers.ts'
 import { ADDRESS_SETTING, checkAddresses } from './connector-addresses.ts'
 
@@ -24,11 +24,11 @@ const CONTEXT_SETTING = /^(connector\.class|database\.port|aws\.access\.key\.id)
 const CONSENT = 'To post the connector anyway, add --trust-connectors'
 
 export class ConnectorRequests {
-  readonly #plan: Plan
+  readonly #plan: ProjectPlan
   readonly #worker: Server
   readonly #warn: (message: string) => void
 
-  constructor(plan: Plan, worker: Server, warn: (message: string) => void) {
+  constructor(plan: ProjectPlan, worker: Server, warn: (message: string) => void) {
     this.#plan = plan
     this.#worker = worker
     this.#warn = warn

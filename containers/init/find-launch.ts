@@ -1,8 +1,8 @@
 // Runs the command of a Compose service before any server starts, to learn how it launches its own.
 import { identifyCommand } from '../images/identify.ts'
-import type { ContainerSpec, Launch } from '../model/container-spec.ts'
+import type { ContainerSpec, ContainerLaunch } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import { SUCCESS, type Call } from '../shell/command.ts'
+import { SUCCESS, type CommandCall } from '../shell/command.ts'
 import { Shell } from '../shell/shell.ts'
 import { IMAGE_COMMANDS, serverCommands } from './image-commands.ts'
 import { runStorage } from './initial-users.ts'
@@ -17,12 +17,12 @@ const MAX_SLEEPS = 100
 export async function findLaunch(
   service: ContainerSpec,
   words: readonly string[],
-): Promise<Launch | undefined> {
+): Promise<ContainerLaunch | undefined> {
   const deadlineMs = performance.now() + TIMEOUT_MS
-  const launches: Launch[] = []
+  const launches: ContainerLaunch[] = []
   let sleeps = 0
 
-  const onLauncher = (call: Call, launcher: readonly string[]): void => {
+  const onLauncher = (call: CommandCall, launcher: readonly string[]): void => {
     const launch = readLaunch(call, launcher)
     if (identifyCommand({ ...service, ...launch }, launch.words) === 'zookeeper') return
 

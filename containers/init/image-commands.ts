@@ -2,7 +2,13 @@
 import { namedBrokerImage } from '../images/identify.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import { aliases, SUCCESS, type Call, type Output, type ShellCommands } from '../shell/command.ts'
+import {
+  aliases,
+  SUCCESS,
+  type CommandCall,
+  type Output,
+  type ShellCommands,
+} from '../shell/command.ts'
 
 /** Projects and test libraries append `kafka-storage format` to these scripts of Confluent's images. */
 const SETUP_SCRIPTS = ['/etc/confluent/docker/configure', '/etc/confluent/docker/ensure']
@@ -33,11 +39,11 @@ const TOOL_DIRECTORIES: Readonly<Record<string, string>> = {
 }
 
 /** `words` are the launcher and its arguments, or empty for the image's own server. */
-export type OnLauncher = (call: Call, words: readonly string[]) => void
+export type OnLauncher = (call: CommandCall, words: readonly string[]) => void
 
 /** The commands with which an image starts its server. They block, as the server does. */
 export function serverCommands(start: OnLauncher): ShellCommands {
-  const launch = (call: Call, words: readonly string[] = []): Output => {
+  const launch = (call: CommandCall, words: readonly string[] = []): Output => {
     start(call, words)
     return call.args.includes('-daemon') ? SUCCESS : call.shell.idle()
   }
@@ -46,8 +52,11 @@ export function serverCommands(start: OnLauncher): ShellCommands {
     ...aliases(CONFIGURATION_STEPS, () => SUCCESS),
     ...aliases(IMAGE_LAUNCHERS, (call) => launch(call)),
     ...Object.fromEntries([
-      ...SERVER_LAUNCHERS.map((name) => [name, (call: Call) => launch(call, [name, ...call.args])]),
-      ...SETUP_SCRIPTS.map((path) => [path, (call: Call) => runImageScript(path, call)]),
+      ...SERVER_LAUNCHERS.map((name) => [
+        name,
+        (call: CommandCall) => launch(call, [name, ...call.args]),
+      ]),
+      ...SETUP_SCRIPTS.map((path) => [path, (call: CommandCall) => runImageScript(path, call)]),
     ]),
     ...aliases(ENTRYPOINTS, (call) =>
       /^(start|)$/.test(call.args[0] ?? '') ? launch(call) : call.shell.spawn(call.args, call),
@@ -75,7 +84,7 @@ export const IMAGE_COMMANDS: ShellCommands = {
   ...Object.fromEntries(
     ['psql', 'mysql', 'mysqladmin', 'redis-cli'].map((name) => [
       name,
-      (call: Call) => {
+      (call: CommandCall) => {
         if (call.args.some((arg) => DATABASE_PROBE.test(arg))) return assumeDatabase(call)
         return call.shell.skip(name, call, `Kafkette cannot run ${name}`)
       },
@@ -105,12 +114,12 @@ export function toolPaths({ image }: ContainerSpec, name: string): string[] {
 }
 
 /** Only the lines that a script has added to the file exist. */
-function runImageScript(path: string, call: Call): Promise<Output> {
+function runImageScript(path: string, call: CommandCall): Promise<Output> {
   const text = call.shell.readScript(path)
   return call.shell.interpret({ ...call, text, file: path, name: path, flags: [] })
 }
 
-function assumeDatabase({ shell }: Call): Output {
+function assumeDatabase({ shell }: CommandCall): Output {
   shell.options.warn('assuming that the database is ready, because Kafkette does not run it')
   return SUCCESS
 }

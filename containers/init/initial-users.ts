@@ -2,8 +2,8 @@
 import { parseArgs } from 'node:util'
 import { newClusterId } from '../../src/real/node-random.ts'
 import type { ScramUser } from '../images/index.ts'
-import { UnsupportedCall, type Address } from '../model/program.ts'
-import type { Call, Output } from '../shell/command.ts'
+import { UnsupportedCall, type ProgramAddress } from '../model/program.ts'
+import type { CommandCall, Output } from '../shell/command.ts'
 
 const CREDENTIAL = /(SCRAM-SHA-(?:256|512))=(?:\[([^\]]*)\]|(password=[^,]*))/g
 const FEATURE_OPTION = /^(--feature|--release-version|-[fr])(?==|$)/
@@ -11,7 +11,7 @@ const TEXT = { type: 'string' } as const
 
 /** Kafkette formats the storage itself, so only the users of `format` apply. Throws `UnsupportedCall`. */
 export function runStorage(
-  { args, shell }: Call,
+  { args, shell }: CommandCall,
   addUsers: (users: readonly ScramUser[]) => Output,
 ): Output {
   if (args[0] === 'random-uuid') return { exitCode: 0, stdout: `${newClusterId()}\n` }
@@ -27,7 +27,7 @@ export function runStorage(
 /** Returns null unless the arguments of `kafka-configs` only add credentials through ZooKeeper. */
 export function zookeeperUsers(
   args: readonly string[],
-): { readonly address: Address; readonly users: ScramUser[] } | null {
+): { readonly address: ProgramAddress; readonly users: ScramUser[] } | null {
   const options = { zookeeper: TEXT, 'add-config': TEXT, 'entity-name': TEXT, user: TEXT }
   const { values } = parseArgs({ args, options, strict: false })
   const { zookeeper, 'add-config': config, user = values['entity-name'] } = values

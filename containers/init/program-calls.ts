@@ -5,9 +5,9 @@ import type { ScramUser } from '../images/index.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import {
   UnsupportedCall,
-  type Address,
+  type ProgramAddress,
   type Destination,
-  type Program,
+  type ContainerProgram,
   type ProgramCall,
   type ProgramResult,
   type SuperUser,
@@ -16,7 +16,7 @@ import {
   joinOutputs,
   MAX_OUTPUT_BYTES,
   SUCCESS,
-  type Call,
+  type CommandCall,
   type Output,
   type ShellCommand,
   type ShellCommands,
@@ -27,7 +27,7 @@ import { locate, type ScriptReport } from './script-report.ts'
 
 const PRODUCER = /^kafka-\S*producer|^rpk .*\bproduce\b|^k(afka)?cat .*-P\b/
 
-export interface Lookup {
+export interface ProgramLookup {
   /** Whether the real program would retry a closed port. */
   readonly retries: boolean
   readonly warn: (text: string) => void
@@ -45,11 +45,11 @@ export interface InitialUsers {
 export interface ServerAccess {
   /** Whether something else than `resolve` starts the servers. */
   readonly mayStartLater: boolean
-  resolve(address: Address, lookup: Lookup): Destination
+  resolve(address: ProgramAddress, lookup: ProgramLookup): Destination
   /** Whether the address reaches a server only because all containers share this machine's network. */
-  isWrongLocalhost(address: Address): boolean
+  isWrongLocalhost(address: ProgramAddress): boolean
   /** Those of a ZooKeeper's cluster or, without an address, of the container's own. Null if there is none. */
-  initialUsers(zookeeper: Address | null): InitialUsers | null
+  initialUsers(zookeeper: ProgramAddress | null): InitialUsers | null
   /** Null unless the container's own broker is running. */
   ownSuperUser?(): SuperUser | null
   /** Resolves when every running broker has the latest metadata. */
@@ -76,7 +76,7 @@ export class ProgramCalls {
   }
 
   /** The shell's commands for these programs, under each of their names in the image. */
-  commandsFor(programs: Readonly<Record<string, Program>>): ShellCommands {
+  commandsFor(programs: Readonly<Record<string, ContainerProgram>>): ShellCommands {
     const clients = Object.entries(programs).flatMap(([name, program]) => {
       const command: ShellCommand = (call) => this.#call(name, program, call)
       return [name, ...toolPaths(this.#run.service, name)].map((each) => [each, command] as const)
@@ -90,7 +90,7 @@ export class ProgramCalls {
   }
 
   /** Throws `UnsupportedCall`. */
-  async #call(name: string, program: Program, call: Call): Promise<Output> {
+  async #call(name: string, program: ContainerProgram, call: CommandCall): Promise<Output> {
     const { report, servers, stoppedDependency } = this.#run
     const { args, shell } = call
     const { at } = shell
@@ -145,14 +145,14 @@ export class ProgramCalls {
   /** A call that needs a server that is not running may be abandoned, and repeated after its start. */
   async #callWithServers(
     programName: string,
-    program: Program,
-    call: Call,
+    program: ContainerProgram,
+    call: CommandCall,
   ): Promise<Output & ProgramResult> {
     const { servers } = this.#run
     const { warn } = call.shell.options
     const abandoned = new AbortController()
     const preparations: (() => Promise<void>)[] = []
-    const repeatAfter: Lookup['repeatAfter'] = (prepare) => {
+    const repeatAfter: ProgramLookup['repeatAfter'] = (prepare) => {
       preparations.push(prepare)
       abandoned.abort()
     }
@@ -192,7 +192,7 @@ export class ProgramCalls {
   }
 
   #shellAccess(
-    call: Call,
+    call: CommandCall,
     outputs: Partial<Output>[],
     signal: AbortSignal,
   ): Omit<ProgramCall, 'resolve' | 'skip'> {

@@ -1,14 +1,17 @@
 // Reads the variables and files that a script passes to a server's launcher.
 import { posix } from 'node:path'
 import { ContainerFiles } from '../model/container-files.ts'
-import type { Launch } from '../model/container-spec.ts'
-import type { Call } from '../shell/command.ts'
+import type { ContainerLaunch } from '../model/container-spec.ts'
+import type { CommandCall } from '../shell/command.ts'
 
 /** The images generate or ship these files, and empty files stand in for them. */
 const SERVER_CONFIG =
   /^\/(etc|opt|kafka)\/(.*\/)?(kafka|server|broker|controller|kafka-connect|connect-distributed|schema-registry)\.properties(\.template)?$/
 
-export function readLaunch({ env, cwd, shell }: Call, given: readonly string[]): Launch {
+export function readLaunch(
+  { env, cwd, shell }: CommandCall,
+  given: readonly string[],
+): ContainerLaunch {
   const words = given.map((word) =>
     /^[^=]*\.properties$/.test(word) ? posix.resolve(cwd, word) : word,
   )

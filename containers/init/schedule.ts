@@ -2,10 +2,10 @@
 // or else after the scripts. A script can therefore add the users that a broker needs to start.
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import type { Server } from '../servers/servers.ts'
 import type { InitScript } from './find-scripts.ts'
-import type { Program, SuperUser } from '../model/program.ts'
+import type { ContainerProgram, SuperUser } from '../model/program.ts'
 import { Turns } from './turns.ts'
 
 /** Each kind may need the earlier ones. */
@@ -20,7 +20,7 @@ export interface StartOptions {
   readonly setSuperUsers: (cluster: KafkaCluster, names: readonly string[]) => Promise<void>
   /** Resolves when every running broker has the latest metadata. */
   readonly awaitMetadata: () => Promise<unknown>
-  readonly programs: () => Promise<Readonly<Record<string, Program>>>
+  readonly programs: () => Promise<Readonly<Record<string, ContainerProgram>>>
   readonly log: (service: string, line: string) => void
   readonly signal: AbortSignal
   /** The limit for each script, without its waits for servers and other scripts. */
@@ -30,15 +30,15 @@ export interface StartOptions {
 /** A script that `failed` would fail in Docker too. One that Kafkette `stopped` might not. */
 export type ScriptStatus = 'finished' | 'failed' | 'stopped'
 
-export class Schedule {
-  readonly plan: Plan
+export class InitSchedule {
+  readonly plan: ProjectPlan
   readonly options: StartOptions
   readonly turns = new Turns()
   /** The scripts that have ended. */
   readonly statuses = new Map<ContainerSpec, ScriptStatus>()
   readonly started = new Set<Server>()
 
-  constructor(plan: Plan, options: StartOptions) {
+  constructor(plan: ProjectPlan, options: StartOptions) {
     this.plan = plan
     this.options = options
   }

@@ -1,10 +1,10 @@
 // Records what a script changed and what it could not, and decides whether the project may start.
 import { redactText } from '../../src/base/redaction.ts'
 import { hasAuthorizer } from '../servers/cluster-services.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import type { Server } from '../servers/servers.ts'
 import { isOpenWithoutAcls, mentionsAcls } from './find-scripts.ts'
-import type { Change } from '../model/program.ts'
+import type { ClusterChange } from '../model/program.ts'
 import type { ReachableText } from './reachable-text.ts'
 import type { Location } from '../shell/location.ts'
 
@@ -21,7 +21,7 @@ const OWN_PROGRAM = /(?<!\bkafka-acls)\.(sh|py|[jt]s|rb|jar)$/
 
 interface Problem {
   readonly text: string
-  readonly change: Change | null
+  readonly change: ClusterChange | null
 }
 
 export class ScriptReport {
@@ -32,7 +32,7 @@ export class ScriptReport {
   readonly #warnings = new Set<string>()
   /** By call, so that a successful retry removes its failure. */
   readonly #failures = new Map<string, Problem>()
-  readonly #successes = new Map<string, Change>()
+  readonly #successes = new Map<string, ClusterChange>()
 
   get isComplete(): boolean {
     return this.ending === null && this.#failures.size === 0 && !this.hasSkippedProgram
@@ -42,7 +42,7 @@ export class ScriptReport {
     return this.#successes.size
   }
 
-  hasFailed(change: Change): boolean {
+  hasFailed(change: ClusterChange): boolean {
     return [...this.#failures.values()].some((each) => each.change === change)
   }
 
@@ -50,7 +50,7 @@ export class ScriptReport {
     this.#warnings.add(text)
   }
 
-  succeed(words: readonly string[], change: Change): void {
+  succeed(words: readonly string[], change: ClusterChange): void {
     this.#failures.delete(words.join('\0'))
     this.#successes.set(words.join('\0'), change)
   }
@@ -78,7 +78,7 @@ export class ScriptReport {
   }
 
   /** Whether ACLs or security settings may be missing. A missing user only denies access. */
-  weakensSecurity(text: string, { servers, clusters }: Plan): boolean {
+  weakensSecurity(text: string, { servers, clusters }: ProjectPlan): boolean {
     if (this.isComplete) return false
     if (this.#lacksRestriction) return true
 
@@ -119,7 +119,7 @@ export class ScriptReport {
   }
 
   summary(text: string): string {
-    const list = (kinds: readonly Change[]): string =>
+    const list = (kinds: readonly ClusterChange[]): string =>
       [...new Set(kinds)].join(', ').replace('acls', 'ACLs')
     const done = list([...this.#successes.values()].filter((change) => !this.hasFailed(change)))
     const failed = list([...this.#failures.values()].flatMap(({ change }) => change ?? []))
@@ -136,7 +136,7 @@ export class ScriptReport {
   }
 
   /** A failure may also make the script skip a later command, as in `create && grant`. */
-  #mayLack(change: Change, text: string, pattern: RegExp): boolean {
+  #mayLack(change: ClusterChange, text: string, pattern: RegExp): boolean {
     const written = commandsMatching(text, pattern)
     const done = [...this.#successes.values()].filter((each) => each === change)
     return done.length < written.length || this.hasFailed(change)

@@ -6,13 +6,13 @@ import { hasCompleted, recordCompletion } from './completed-scripts.ts'
 import type { InitCommand, InitScript } from './find-scripts.ts'
 import { IMAGE_COMMANDS, lookupCommands, SERVER_COMMANDS } from './image-commands.ts'
 import { ProgramCalls } from './program-calls.ts'
-import type { Program } from '../model/program.ts'
+import type { ContainerProgram } from '../model/program.ts'
 import { reachableText } from './reachable-text.ts'
-import type { Schedule, ScriptStatus } from './schedule.ts'
+import type { InitSchedule, ScriptStatus } from './schedule.ts'
 import { changesSecurity, locate, ScriptReport } from './script-report.ts'
 import { ScriptServers } from './script-servers.ts'
 import { setsUpKafka } from './setup-commands.ts'
-import { Shell, type Outcome } from '../shell/shell.ts'
+import { Shell, type ShellOutcome } from '../shell/shell.ts'
 
 const MAX_RESTARTS = 3
 const RESTART_DELAY_MS = 30_000
@@ -31,7 +31,7 @@ const ALL_ARGUMENTS = /\$[@*]/
 
 export class ScriptRun {
   readonly script: InitScript
-  readonly schedule: Schedule
+  readonly schedule: InitSchedule
   readonly report = new ScriptReport()
   readonly #calls: ProgramCalls
   readonly #shell: Shell
@@ -40,7 +40,11 @@ export class ScriptRun {
   #callsAtLastSleep = 0
   #serverStart: Promise<void> = Promise.resolve()
 
-  constructor(script: InitScript, schedule: Schedule, programs: Readonly<Record<string, Program>>) {
+  constructor(
+    script: InitScript,
+    schedule: InitSchedule,
+    programs: Readonly<Record<string, ContainerProgram>>,
+  ) {
     const { service } = script
     this.script = script
     this.schedule = schedule
@@ -137,7 +141,7 @@ export class ScriptRun {
     return 'finished'
   }
 
-  async #runWithRestarts({ words, source }: InitCommand): Promise<Outcome> {
+  async #runWithRestarts({ words, source }: InitCommand): Promise<ShellOutcome> {
     const restarts = source === 'healthcheck' || this.script.service.restartsOnFailure
     for (let attempt = 0; ; attempt += 1) {
       const outcome = await this.#shell.run(words, source)

@@ -1,24 +1,24 @@
 // The servers of a project that is starting. A server starts when a script first connects to it.
 import { present } from '../../src/base/assert.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import type { Address, Destination, SuperUser } from '../model/program.ts'
+import type { ProgramAddress, Destination, SuperUser } from '../model/program.ts'
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import type { Server } from '../servers/servers.ts'
 import { listenerDestination } from './listener-destination.ts'
-import type { InitialUsers, Lookup, ServerAccess } from './program-calls.ts'
-import type { Schedule } from './schedule.ts'
+import type { InitialUsers, ProgramLookup, ServerAccess } from './program-calls.ts'
+import type { InitSchedule } from './schedule.ts'
 import { findTarget, isWrongLocalhost } from './targets.ts'
 
 export class ScriptServers implements ServerAccess {
   readonly mayStartLater = false
   readonly #service: ContainerSpec
-  readonly #schedule: Schedule
+  readonly #schedule: InitSchedule
   readonly #start: (server: Server) => Promise<void>
   readonly #superUsers = new Map<Server, SuperUser>()
 
   constructor(
     service: ContainerSpec,
-    schedule: Schedule,
+    schedule: InitSchedule,
     start: (server: Server) => Promise<void>,
   ) {
     this.#service = service
@@ -26,7 +26,7 @@ export class ScriptServers implements ServerAccess {
     this.#start = start
   }
 
-  resolve(address: Address, { warn, repeatAfter }: Lookup): Destination {
+  resolve(address: ProgramAddress, { warn, repeatAfter }: ProgramLookup): Destination {
     const { plan, options, started } = this.#schedule
     const target = findTarget(plan, this.#service, address)
     if (!('server' in target)) return target
@@ -52,11 +52,11 @@ export class ScriptServers implements ServerAccess {
     }
   }
 
-  isWrongLocalhost(address: Address): boolean {
+  isWrongLocalhost(address: ProgramAddress): boolean {
     return isWrongLocalhost(this.#schedule.plan, this.#service, address)
   }
 
-  initialUsers(zookeeper: Address | null): InitialUsers | null {
+  initialUsers(zookeeper: ProgramAddress | null): InitialUsers | null {
     const node = zookeeper === null ? this.#ownNode() : this.#memberOf(zookeeper)
     if (node === undefined) return null
 
@@ -79,7 +79,7 @@ export class ScriptServers implements ServerAccess {
     )
   }
 
-  #memberOf(zookeeper: Address): Server | undefined {
+  #memberOf(zookeeper: ProgramAddress): Server | undefined {
     const target = findTarget(this.#schedule.plan, this.#service, zookeeper)
     return target.kind === 'zookeeper' ? target.server : undefined
   }

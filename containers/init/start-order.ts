@@ -1,5 +1,5 @@
-import type { Plan } from '../servers/plan.ts'
-import { Schedule, type StartOptions } from './schedule.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
+import { InitSchedule, type StartOptions } from './schedule.ts'
 
 export type { StartOptions }
 
@@ -7,15 +7,15 @@ export type { StartOptions }
  * Returns the services whose scripts did not finish. Rejects if a server does not start, or if such
  * a script concerns security.
  */
-export async function startInOrder(plan: Plan, options: StartOptions): Promise<string[]> {
-  const schedule = new Schedule(plan, options)
+export async function startInOrder(plan: ProjectPlan, options: StartOptions): Promise<string[]> {
+  const schedule = new InitSchedule(plan, options)
   if (plan.scripts.length > 0) await runScripts(schedule)
   await schedule.start(plan.servers)
 
   return [...schedule.statuses].flatMap(([{ name }, status]) => (status === 'finished' ? [] : name))
 }
 
-async function runScripts(schedule: Schedule): Promise<void> {
+async function runScripts(schedule: InitSchedule): Promise<void> {
   const { ScriptRun } = await import('./script-run.ts')
   const programs = await schedule.options.programs()
 

@@ -3,22 +3,26 @@ import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import { DOCKER_HOSTS, isLocalHost } from '../network/local-hosts.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import type { Plan } from '../servers/plan.ts'
+import type { ProjectPlan } from '../servers/plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { findRoute } from '../network/routes.ts'
 import type { Server } from '../servers/servers.ts'
-import type { Address, Destination } from '../model/program.ts'
+import type { ProgramAddress, Destination } from '../model/program.ts'
 
 const REDPANDA_ADMIN_PORT = 9644
 /** The REST proxies of Redpanda and Confluent, and Confluent's metadata service. */
 const UNSERVED_PORTS = new Set([8082, 18_082, 8090])
 
-export type Target =
-  | { readonly kind: 'listener'; readonly server: Server; readonly address: Address }
+export type InitTarget =
+  | { readonly kind: 'listener'; readonly server: Server; readonly address: ProgramAddress }
   | { readonly kind: 'zookeeper' | 'redpanda-admin' | 'redpanda-proxy'; readonly server: Server }
   | Extract<Destination, { kind: 'skipped' | 'closed' | 'external' }>
 
-export function findTarget(plan: Plan, service: ContainerSpec, given: Address): Target {
+export function findTarget(
+  plan: ProjectPlan,
+  service: ContainerSpec,
+  given: ProgramAddress,
+): InitTarget {
   const { network, project, servers } = plan
   const host = given.host.toLowerCase()
   const { port } = given
@@ -64,7 +68,11 @@ export function findTarget(plan: Plan, service: ContainerSpec, given: Address): 
 }
 
 /** Whether the address reaches a server only because all services share this machine's network. */
-export function isWrongLocalhost(plan: Plan, service: ContainerSpec, address: Address): boolean {
+export function isWrongLocalhost(
+  plan: ProjectPlan,
+  service: ContainerSpec,
+  address: ProgramAddress,
+): boolean {
   if (!isLocalHost(address.host) || service.usesHostNetwork) return false
 
   const target = findTarget(plan, service, address)

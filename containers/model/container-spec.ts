@@ -8,7 +8,7 @@ export interface Startup {
 }
 
 /** What a container's command has prepared when it calls the launcher of its server. */
-export interface Launch {
+export interface ContainerLaunch {
   readonly environment: Readonly<Record<string, string>>
   readonly files: ContainerFiles
   /** The launcher and its arguments, or empty for the image's own server. */
@@ -33,7 +33,7 @@ export interface ContainerSpec {
   /** The entry point and command that apply, with the defaults of the Dockerfile. */
   readonly startup: Startup
   /** Set once the shell has run the command up to the launcher. It then configures the server. */
-  readonly launch?: Launch
+  readonly launch?: ContainerLaunch
   readonly postStart: readonly (readonly string[])[]
   readonly healthCheck: readonly string[]
   /** For each service that it depends on, whether that one must have exited with code 0. */

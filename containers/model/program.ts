@@ -1,7 +1,7 @@
 // The programs that an init script can call, apart from the shell's own.
 import type { Network } from '../../src/ports/network.ts'
 
-export interface Address {
+export interface ProgramAddress {
   readonly host: string
   readonly port: number
 }
@@ -18,8 +18,12 @@ export type TranslateBody = (method: string, body: Buffer) => Buffer
 /** What an address means inside a service's container. */
 export type Destination =
   /** A server that this command started. `address` is the only kind that a program may connect to. */
-  | { readonly kind: 'broker' | 'registry'; readonly address: Address }
-  | { readonly kind: 'connect'; readonly address: Address; readonly translate: TranslateBody }
+  | { readonly kind: 'broker' | 'registry'; readonly address: ProgramAddress }
+  | {
+      readonly kind: 'connect'
+      readonly address: ProgramAddress
+      readonly translate: TranslateBody
+    }
   /** A cluster's ZooKeeper, or Redpanda's admin API or HTTP Proxy. They need no Kafka credentials. */
   | {
       readonly kind: 'zookeeper' | 'redpanda-admin' | 'redpanda-proxy'
@@ -51,7 +55,10 @@ export interface ProgramCall {
   readonly readFile: (path: string) => Buffer
   readonly writeFile: (path: string, data: Buffer) => Promise<void>
   /** A client that `retries` also waits for a server that its container has yet to launch. */
-  readonly resolve: (address: Address, options?: { readonly retries: boolean }) => Destination
+  readonly resolve: (
+    address: ProgramAddress,
+    options?: { readonly retries: boolean },
+  ) => Destination
   /** For a program that would read the data of the container's own broker. Null unless that is running. */
   readonly ownSuperUser?: () => SuperUser | null
   /** Waits as the script's `sleep` does. */
@@ -66,17 +73,24 @@ export interface ProgramCall {
   readonly signal: AbortSignal
 }
 
-export type Change = 'topics' | 'configs' | 'acls' | 'users' | 'records' | 'schemas' | 'connectors'
+export type ClusterChange =
+  | 'topics'
+  | 'configs'
+  | 'acls'
+  | 'users'
+  | 'records'
+  | 'schemas'
+  | 'connectors'
 
 export interface ProgramResult {
   readonly exitCode: number
   /** What the call changed or, with a nonzero exit code, tried to change. */
-  readonly change?: Change
+  readonly change?: ClusterChange
   /** Why the change failed although the exit code is 0, as for curl without --fail. */
   readonly failure?: string
 }
 
-export type Program = (call: ProgramCall) => Promise<ProgramResult>
+export type ContainerProgram = (call: ProgramCall) => Promise<ProgramResult>
 
 /** The real program's result is unknown, so the script must not continue with a guess. */
 export class UnsupportedCall extends Error {

@@ -19,7 +19,7 @@ const LISTENER = /^([\w-]+):\/\/(.*):(\d+)\/?$/
 const MAX_ROUTED_PORTS = 100
 
 /** An address at which programs on this machine reach a server. */
-export interface Endpoint {
+export interface ReachableEndpoint {
   /** A broker's listener name, or the scheme of a REST server. */
   readonly name: string
   readonly protocol: string
@@ -40,7 +40,7 @@ interface Binding {
 /** Changes the servers' listeners in place. */
 export class NetworkPlan {
   readonly forwards: Forward[] = []
-  readonly endpoints = new Map<Server, Endpoint[]>()
+  readonly endpoints = new Map<Server, ReachableEndpoint[]>()
   /** A file with the routes to other containers, which change while the servers run. */
   readonly routesFile: string | undefined
   readonly #bindings = new Map<Server, Binding[]>()

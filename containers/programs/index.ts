@@ -2,8 +2,8 @@
 export { clientLogin, loginFileOf } from '../images/jaas.ts'
 export {
   UnsupportedCall,
-  type Change,
-  type Program,
+  type ClusterChange,
+  type ContainerProgram,
   type ProgramCall,
   type SuperUser,
 } from '../model/program.ts'
@@ -21,7 +21,13 @@ export {
   requireBroker,
   withClientPorts,
 } from './network.ts'
-export { consumeForever, defineProgram, ProgramExit, unsupported, type Outcome } from './outcome.ts'
+export {
+  consumeForever,
+  defineProgram,
+  ProgramExit,
+  unsupported,
+  type ProgramOutcome,
+} from './outcome.ts'
 export { rpk } from './rpk/rpk.ts'
 export {
   awaitReady,

@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import {
   UnsupportedCall,
-  type Address,
+  type ProgramAddress,
   type Destination,
   type ProgramCall,
   type SuperUser,
@@ -42,14 +42,14 @@ export class BrokerUnreachable extends ProgramExit {
 }
 
 /** Parses `[scheme://]host[:port][/path]`. */
-export function parseAddress(text: string, defaultPort: number): Address {
+export function parseAddress(text: string, defaultPort: number): ProgramAddress {
   const [, host = '', port] = /^(?:\w+:\/\/)?(\[.*\]|[^:/]*)(?::([^/]*))?/.exec(text.trim()) ?? []
   return { host: host.replace(/^\[|\]$/g, ''), port: port ? Number(port) : defaultPort }
 }
 
 /** Returns an error if a real server may be at this destination, but no program may reach it. */
 export function outOfReach(
-  { host, port }: Address,
+  { host, port }: ProgramAddress,
   destination: Destination,
 ): UnsupportedCall | null {
   if (destination.kind === 'external')
@@ -65,7 +65,7 @@ export function assumeReady(call: ProgramCall, service: string): void {
 }
 
 /** Whether a port accepts connections. Throws `UnsupportedCall` for a host outside the project. */
-export function isListening(call: ProgramCall, address: Address): boolean {
+export function isListening(call: ProgramCall, address: ProgramAddress): boolean {
   const destination = call.resolve(address)
   if (destination.kind === 'external') throw outOfReach(address, destination)
   if (destination.kind === 'skipped') assumeReady(call, destination.service)
@@ -88,7 +88,7 @@ export function requireBroker(call: ProgramCall, servers: string): void {
 export function findCluster(
   call: ProgramCall,
   kind: 'zookeeper' | 'redpanda-admin',
-  addresses: readonly Address[],
+  addresses: readonly ProgramAddress[],
 ): Extract<Destination, { superUser: SuperUser }> {
   let unknown: UnsupportedCall | null = null
   for (const address of addresses) {
@@ -109,7 +109,7 @@ export function findZooKeeper(call: ProgramCall, servers: string): SuperUser {
 /** TLS verifies the host name that the script used. Throws `UnsupportedCall`. */
 export function openSocket(
   call: ProgramCall,
-  address: Address,
+  address: ProgramAddress,
   tls: ConnectionOptions | null,
 ): Duplex {
   const destination = call.resolve(address)

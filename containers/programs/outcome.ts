@@ -1,4 +1,9 @@
-import { UnsupportedCall, type Change, type Program, type ProgramCall } from '../model/program.ts'
+import {
+  UnsupportedCall,
+  type ClusterChange,
+  type ContainerProgram,
+  type ProgramCall,
+} from '../model/program.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 
 /** A failure that the real program has too. A message goes to standard error. */
@@ -12,17 +17,17 @@ export class ProgramExit extends Error {
 }
 
 /** A program sets `change` before it tries the change, so that every kind of failure reports it. */
-export interface Outcome {
-  change?: Change
+export interface ProgramOutcome {
+  change?: ClusterChange
   failure?: string
 }
 
 /** `run` returns the exit code. */
 export function defineProgram(
-  run: (call: ProgramCall, outcome: Outcome) => Promise<number>,
-): Program {
+  run: (call: ProgramCall, outcome: ProgramOutcome) => Promise<number>,
+): ContainerProgram {
   return async (call) => {
-    const outcome: Outcome = {}
+    const outcome: ProgramOutcome = {}
     try {
       const exitCode = await run(call, outcome)
       return { exitCode, ...outcome }

@@ -2,13 +2,13 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import { usedProtocols } from '../images/listeners.ts'
 import type { KafkaCluster } from './kafka-clusters.ts'
-import type { Plan } from './plan.ts'
+import type { ProjectPlan } from './plan.ts'
 import { clientEndpointOf } from './project-nodes.ts'
 import type { Server } from './servers.ts'
 
 /** The first group of Connect workers, or of registry instances, that uses the cluster. */
 export function restServersOf(
-  { servers, network }: Plan,
+  { servers, network }: ProjectPlan,
   { brokers }: KafkaCluster,
   kind: 'connect' | 'registry',
 ): readonly Server[] {
@@ -26,7 +26,7 @@ export function hasAuthorizer({ properties }: Server): boolean {
 }
 
 /** A server with TLS, a login or ACLs, all of which the control API and the dashboard bypass. */
-export function findSecuredServer(plan: Plan, cluster: KafkaCluster): Server | undefined {
+export function findSecuredServer(plan: ProjectPlan, cluster: KafkaCluster): Server | undefined {
   const rest = (['connect', 'registry'] as const).flatMap((kind) =>
     restServersOf(plan, cluster, kind),
   )
@@ -49,7 +49,10 @@ function isSecured(server: Server): boolean {
 type Rejection = readonly [applies: boolean, calls: RegExp, code: string, reason: string]
 
 /** Implements `ClusterProject.findRejection`. */
-export function rejectionFinder(plan: Plan, cluster: KafkaCluster): (call: string) => Error | null {
+export function rejectionFinder(
+  plan: ProjectPlan,
+  cluster: KafkaCluster,
+): (call: string) => Error | null {
   const workers = restServersOf(plan, cluster, 'connect')
   const hasRegistry = restServersOf(plan, cluster, 'registry').length > 0
   const protocols = cluster.brokers.map(

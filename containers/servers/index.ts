@@ -5,9 +5,9 @@ export {
   addressesOf,
   bootstrapServersOf,
   planProject,
-  type Plan,
+  type ProjectPlan,
   type ServerOptions,
 } from './plan.ts'
 export type { ServerCalls, ServerNotice, ServerSpec } from './rest-process.ts'
-export { RunningProject, type RunOptions } from './running-project.ts'
+export { RunningProject, type ProjectRunOptions } from './running-project.ts'
 export type { Server, Skipped } from './servers.ts'

@@ -9,7 +9,7 @@ import { moveData } from './log-directories.ts'
 import { DOCKER_HOSTS } from '../network/local-hosts.ts'
 import { loadProject, type SelectionOptions } from '../compose/project.ts'
 import type { ContainerSpec, Project } from '../model/container-spec.ts'
-import { NetworkPlan, type Endpoint } from '../network/network-plan.ts'
+import { NetworkPlan, type ReachableEndpoint } from '../network/network-plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { ServiceErrors } from './service-errors.ts'
 import { findServers, type FormClusters, type Server, type Skipped } from './servers.ts'
@@ -44,7 +44,7 @@ export interface ServerOptions {
   }
 }
 
-export interface Plan {
+export interface ProjectPlan {
   readonly project: Project
   readonly servers: readonly Server[]
   readonly skipped: readonly Skipped[]
@@ -58,7 +58,7 @@ export interface Plan {
 }
 
 /** Throws `ConfigError`. */
-export async function planProject(options: PlanOptions): Promise<Plan> {
+export async function planProject(options: PlanOptions): Promise<ProjectPlan> {
   if (options.protocol !== undefined) parseRelease(options.protocol, '--protocol')
 
   const loaded = loadProject(options)
@@ -67,7 +67,10 @@ export async function planProject(options: PlanOptions): Promise<Plan> {
 }
 
 /** Throws `ConfigError`, with the errors of all services. */
-export async function planContainers(project: Project, options: ServerOptions): Promise<Plan> {
+export async function planContainers(
+  project: Project,
+  options: ServerOptions,
+): Promise<ProjectPlan> {
   const errors = new ServiceErrors()
   const plan = await arrange(project, options, errors).catch((error: unknown) => {
     // This error may only be a consequence of the services that are missing.
@@ -88,7 +91,7 @@ export async function planContainers(project: Project, options: ServerOptions): 
 /** Whether a broker, or any server of a project without brokers, would still run without the service. */
 function canSkip(
   service: ContainerSpec,
-  { servers, clusters }: Plan,
+  { servers, clusters }: ProjectPlan,
   errors: ServiceErrors,
 ): boolean {
   const isValid = (server: Server): boolean => !errors.has(server.service)
@@ -106,7 +109,7 @@ async function arrange(
   project: Project,
   options: ServerOptions,
   errors: ServiceErrors,
-): Promise<Plan> {
+): Promise<ProjectPlan> {
   const { scratch, dataDir, protocol, findPort, joining, host = LOOPBACK } = options
   const { servers, skipped } = findServers(
     project,
@@ -169,9 +172,9 @@ function checkDatabasePort({ service, notes }: Skipped, scripts: readonly InitSc
 }
 
 /** The addresses of one listener of the cluster: preferably one that the file meant for the host. */
-export function bootstrapServersOf({ network }: Plan, { brokers }: KafkaCluster): string {
+export function bootstrapServersOf({ network }: ProjectPlan, { brokers }: KafkaCluster): string {
   const all = brokers.flatMap((broker) => network.endpoints.get(broker) ?? [])
-  const rank = ({ protocol, host, isAsWritten }: Endpoint): number =>
+  const rank = ({ protocol, host, isAsWritten }: ReachableEndpoint): number =>
     (isAsWritten && !DOCKER_HOSTS.includes(host) ? 0 : 2) + (protocol === 'PLAINTEXT' ? 0 : 1)
   const [best] = all.toSorted((a, b) => rank(a) - rank(b))
   return all
@@ -181,7 +184,7 @@ export function bootstrapServersOf({ network }: Plan, { brokers }: KafkaCluster)
 }
 
 /** The first cluster, Connect worker and registry, for a program that uses the project. */
-export function addressesOf(plan: Plan): {
+export function addressesOf(plan: ProjectPlan): {
   readonly bootstrapServers: string | undefined
   readonly connectUrl: string | undefined
   readonly schemaRegistryUrl: string | undefined

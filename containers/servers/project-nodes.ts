@@ -20,8 +20,8 @@ import {
 import type { Properties } from '../images/index.ts'
 import { controllerNames, parseListeners, protocolMap, settingPrefix } from '../images/listeners.ts'
 import { hasRole, type KafkaCluster } from './kafka-clusters.ts'
-import type { Endpoint } from '../network/network-plan.ts'
-import { bootstrapServersOf, type Plan } from './plan.ts'
+import type { ReachableEndpoint } from '../network/network-plan.ts'
+import { bootstrapServersOf, type ProjectPlan } from './plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { processOptionsOf } from './rest-process.ts'
 import type { Server } from './servers.ts'
@@ -35,7 +35,7 @@ export interface ProjectNode extends NodePlan {
 }
 
 interface NodeContext {
-  readonly plan: Plan
+  readonly plan: ProjectPlan
   readonly cluster: KafkaCluster
   readonly password: string
   readonly logLevel: LogLevel
@@ -93,10 +93,10 @@ export function prepareNode(server: Server, context: NodeContext): ProjectNode {
 
 /** The broker's address in the cluster's bootstrap servers, or else its first. */
 export function clientEndpointOf(
-  plan: Plan,
+  plan: ProjectPlan,
   cluster: KafkaCluster,
   broker: Server,
-): Endpoint | undefined {
+): ReachableEndpoint | undefined {
   const bootstrap = bootstrapServersOf(plan, cluster).split(',')
   const own = plan.network.endpoints.get(broker) ?? []
   return own.find(({ host, port }) => bootstrap.includes(`${host}:${port}`)) ?? own[0]

@@ -13,13 +13,13 @@ import {
 } from '../../fixture/internal.ts'
 import { restServersOf } from './cluster-services.ts'
 import type { KafkaCluster } from './kafka-clusters.ts'
-import type { Plan } from './plan.ts'
+import type { ProjectPlan } from './plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import type { RestProcess } from './rest-process.ts'
 import type { Server } from './servers.ts'
 
 export interface HandleContext {
-  readonly plan: Plan
+  readonly plan: ProjectPlan
   readonly cluster: KafkaCluster
   /** The password of the fixture's own clients. */
   readonly password: string
@@ -102,7 +102,7 @@ function rejectMetrics(): never {
   throw new KafketteError('UNSUPPORTED', 'A Connect worker of a Compose project reports no metrics')
 }
 
-function urlOf({ network }: Plan, server: Server): string {
+function urlOf({ network }: ProjectPlan, server: Server): string {
   const { protocol, host, port } = present(network.endpoints.get(server)?.[0], 'an endpoint')
   return `${protocol}://${host}:${port}`
 }

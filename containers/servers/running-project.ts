@@ -10,7 +10,7 @@ import { restServersOf } from './cluster-services.ts'
 import type { SuperUser } from '../model/program.ts'
 import { startInOrder, type StartOptions } from '../init/start-order.ts'
 import type { KafkaCluster } from './kafka-clusters.ts'
-import type { Plan } from './plan.ts'
+import type { ProjectPlan } from './plan.ts'
 import { PortForwarder } from '../network/port-forwarder.ts'
 import {
   createImageTopics,
@@ -24,7 +24,7 @@ import type { Server } from './servers.ts'
 
 const METADATA_TIMEOUT_MS = 5000
 
-export interface RunOptions
+export interface ProjectRunOptions
   extends Pick<StartClusterOptions, 'trace'>, Pick<StartOptions, 'programs'> {
   readonly logLevel: LogLevel
   /** Limits the start of each server, and each init service. */
@@ -50,8 +50,8 @@ export interface ServerHandle {
 export class RunningProject {
   /** After `start`, the services whose scripts did not finish. */
   unfinished: readonly string[] = []
-  readonly plan: Plan
-  readonly #options: RunOptions
+  readonly plan: ProjectPlan
+  readonly #options: ProjectRunOptions
   readonly #password: string
   readonly #forwarder = new PortForwarder()
   readonly #starts = new Map<KafkaCluster, Promise<Cluster>>()
@@ -66,7 +66,7 @@ export class RunningProject {
   readonly #ending = new AbortController()
   #stopped: Promise<void> | null = null
 
-  constructor(plan: Plan, options: RunOptions) {
+  constructor(plan: ProjectPlan, options: ProjectRunOptions) {
     this.plan = plan
     this.#options = options
     this.#password = options.password ?? newPassword()
@@ -336,7 +336,10 @@ async function awaitTopics({ brokers, components }: Cluster): Promise<readonly s
   return newest.topics.map(({ name }) => name)
 }
 
-function withoutServerTopics(topics: readonly string[], { servers }: Plan): readonly string[] {
+function withoutServerTopics(
+  topics: readonly string[],
+  { servers }: ProjectPlan,
+): readonly string[] {
   const settings = servers.flatMap(({ properties }) => Object.entries(properties))
   const own = new Set(
     settings

@@ -11,7 +11,7 @@ import {
   withHostPaths,
   type BrokerService,
   type Note,
-  type Service as Translation,
+  type ImageService as Translation,
 } from '../images/index.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { imageHooks, setsUpKafka } from '../init/setup-commands.ts'

@@ -1,7 +1,7 @@
 // Adapts a program to the interpreter's awk. No WebAssembly build of awk has a suitable license.
 import { posix } from 'node:path'
 import { UnsupportedCall } from '../model/program.ts'
-import { joinOutputs, linesOf, type Call, type Output } from './command.ts'
+import { joinOutputs, linesOf, type CommandCall, type Output } from './command.ts'
 import { readOperands, reject, runUtility } from './library-utilities.ts'
 
 const AWK_SEPARATOR = /(?<=^-F|^FS=|\bFS *= *")[.|*+?$([](?="|$)/
@@ -48,7 +48,7 @@ const WRONG_RESULTS: readonly (readonly [pattern: RegExp, feature: string])[] = 
 ]
 
 /** The interpreter has no `system()`. Where its result is unused, the commands can run afterwards. */
-export async function awk(call: Call): Promise<Output> {
+export async function awk(call: CommandCall): Promise<Output> {
   if (/(^| )-f \S+ -/.test(call.args.join(' '))) reject('awk', 'an option after -f')
 
   const args = call.args

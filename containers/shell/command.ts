@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import type { ResolvedCommandContext } from 'just-bash/browser'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import type { Coverage } from './coverage.ts'
+import type { ScriptCoverage } from './coverage.ts'
 import type { Location } from './location.ts'
 import type { ScriptFiles } from './script-files.ts'
 
@@ -20,7 +20,9 @@ export interface ShellOptions {
 }
 
 /** How a running container starts a process. Each field defaults to the service's value, or to none. */
-export interface ProcessOptions extends Partial<Pick<Call, 'env' | 'cwd' | 'stdin' | 'write'>> {
+export interface ProcessOptions extends Partial<
+  Pick<CommandCall, 'env' | 'cwd' | 'stdin' | 'write'>
+> {
   /**
    * Whether `write` also receives the output of each command of a script, instead of only the
    * script's. The output of built-in commands such as `type` then arrives out of order.
@@ -28,7 +30,7 @@ export interface ProcessOptions extends Partial<Pick<Call, 'env' | 'cwd' | 'stdi
   readonly streamsScripts?: boolean
 }
 
-export interface ShellProcess extends Pick<Call, 'args' | 'env' | 'cwd' | 'stdin'> {
+export interface ShellProcess extends Pick<CommandCall, 'args' | 'env' | 'cwd' | 'stdin'> {
   readonly text: string
   /** Null for the argument of `sh -c`. */
   readonly file: string | null
@@ -49,19 +51,19 @@ export interface CallingShell {
   readonly files: ScriptFiles
   at: Location
   readonly signal: AbortSignal
-  readonly coverage: Coverage
+  readonly coverage: ScriptCoverage
   readonly skippedProgram: string | null
   stop(reason: string): void
-  skip(name: string, call: Call, problem: string): Output
+  skip(name: string, call: CommandCall, problem: string): Output
   idle(options?: { readonly isCertain: boolean }): Output
-  spawn(words: readonly string[], call: Call): Promise<Output>
+  spawn(words: readonly string[], call: CommandCall): Promise<Output>
   interpret(process: ShellProcess): Promise<Output>
   load(text: string | null, status: number, source?: SourcedFile): Promise<Output>
   isImageProgram(path: string): boolean
   readScript(path: string): string
 }
 
-export interface Call {
+export interface CommandCall {
   readonly shell: CallingShell
   readonly args: readonly string[]
   /** The exported variables. */
@@ -81,7 +83,7 @@ export interface Output {
 }
 
 /** Throws `UnsupportedCall`. */
-export type ShellCommand = (call: Call) => Output | Promise<Output>
+export type ShellCommand = (call: CommandCall) => Output | Promise<Output>
 export type ShellCommands = Readonly<Record<string, ShellCommand>>
 
 export const MAX_OUTPUT_BYTES = 32 * 2 ** 20
@@ -102,7 +104,7 @@ export function joinOutputs(outputs: readonly Partial<Output>[], exitCode: numbe
 }
 
 /** The operands' files, or the standard input. Each character stands for one byte. */
-export function readInputs({ shell, cwd, stdin }: Call, paths: readonly string[]): string[] {
+export function readInputs({ shell, cwd, stdin }: CommandCall, paths: readonly string[]): string[] {
   return (paths.length > 0 ? paths : ['-'])
     .map((path) =>
       /^(-|\/dev\/stdin)$/.test(path) ? stdin : shell.files.read(posix.resolve(cwd, path)),

@@ -1,8 +1,8 @@
 // GNU's fold, which counts bytes. The interpreter's counts characters, even a carriage return.
-import { linesOf, readInputs, type Call, type Output } from './command.ts'
+import { linesOf, readInputs, type CommandCall, type Output } from './command.ts'
 import { parseOptions } from './text-operands.ts'
 
-export function fold(call: Call): Output {
+export function fold(call: CommandCall): Output {
   const args = call.args.map((arg) => arg.replace(/^-(\d+)$/, '-w$1'))
   const { options, positionals } = parseOptions('fold', args, 'b:bytes s:spaces w:width=')
   const width = Number(options.get('w')?.at(-1) ?? 80)

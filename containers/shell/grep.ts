@@ -1,6 +1,6 @@
 // GNU's grep. The interpreter's differs in its patterns, and in most combinations of options.
 import { posix } from 'node:path'
-import { linesOf, type Call, type Output } from './command.ts'
+import { linesOf, type CommandCall, type Output } from './command.ts'
 import { reject, runUtility } from './library-utilities.ts'
 import { PosixRegex, quoteRegex } from './posix-regex.ts'
 import { Operands, parseOptions, type Options } from './text-operands.ts'
@@ -12,7 +12,7 @@ const OPTIONS = `a:text c:count E:extended-regexp F:fixed-strings G:basic-regexp
   m:max-count= A:after-context= B:before-context= C:context= include= exclude= exclude-dir=`
 const TROUBLE = 2
 
-export async function grep(call: Call): Promise<Output> {
+export async function grep(call: CommandCall): Promise<Output> {
   const args = call.args.map((arg, at) =>
     /^-\w*[emABC]$|^--$/.test(call.args[at - 1] ?? '') ? arg : arg.replace(/^-(\d+)$/, '-C$1'),
   )
@@ -133,7 +133,7 @@ function findParts(line: string, regexes: readonly PosixRegex[]): string[] {
 }
 
 async function listFiles(
-  call: Call,
+  call: CommandCall,
   paths: readonly string[],
   options: Options,
 ): Promise<string[]> {

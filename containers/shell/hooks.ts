@@ -35,7 +35,7 @@ import {
 } from './traps.ts'
 
 /** Builds a call of an internal command, followed by the statements that it loads. */
-export type Loader = (name: string, ...args: readonly Word[]) => Command
+export type CommandLoader = (name: string, ...args: readonly Word[]) => Command
 
 /** The action of an ERR trap leaves `PIPESTATUS` as it was. */
 export const HOOK_FUNCTIONS = `__save_statuses() {
@@ -96,7 +96,7 @@ export class Hooks {
   }
 
   /** `node` is the rewritten form of `given`. */
-  add(node: Node, given: Node, load: Loader): Node {
+  add(node: Node, given: Node, load: CommandLoader): Node {
     if (node.type === 'Pipeline') {
       const hooked = this.#pipeline(node, given as Pipeline, load)
       return this.#hasTraps && hooked.negated ? negate(hooked) : hooked
@@ -112,7 +112,7 @@ export class Hooks {
   }
 
   /** Only a pipeline catches each way to exit. With `lastpipe`, the variables outlast it. */
-  withExitTrap(statements: Statement[], load: Loader): Statement[] {
+  withExitTrap(statements: Statement[], load: CommandLoader): Statement[] {
     if (!this.#hasTraps) return statements
 
     const lastPipe = (option: string): Statement =>
@@ -126,7 +126,7 @@ export class Hooks {
     return namesIn(tree).some((name) => this.#setters.has(name))
   }
 
-  #pipeline(node: Pipeline, given: Pipeline, load: Loader): Pipeline {
+  #pipeline(node: Pipeline, given: Pipeline, load: CommandLoader): Pipeline {
     const [first, second] = given.commands
     const hasOwnStatus = second !== undefined || hasStatus(first)
     if (!hasOwnStatus || !(this.#hasTraps || this.#readsStatuses)) return node
@@ -174,7 +174,7 @@ export class Hooks {
   }
 
   /** The interpreter gives the commands of a pipeline no process ID of their own. */
-  #stage(command: Command, given: Command | undefined, load: Loader): Command {
+  #stage(command: Command, given: Command | undefined, load: CommandLoader): Command {
     if (this.#maySetTrap(given)) return subshell(...this.withExitTrap([statement(command)], load))
     if (command.type !== 'SimpleCommand')
       return this.#hasLastPipe ? command : subshell(statement(command))
@@ -204,7 +204,7 @@ function hasStatus(command: Command | undefined): boolean {
   return name === undefined ? command.redirections[0]?.operator !== '<' : !name.startsWith('__trap')
 }
 
-function hookBuiltin(node: Command, given: NodeOf<'SimpleCommand'>, load: Loader): Command {
+function hookBuiltin(node: Command, given: NodeOf<'SimpleCommand'>, load: CommandLoader): Command {
   const text = textOf([given.name, given.args])
   const [, sign] = /^set (?!--).*([-+])(?:[a-z]*E|[a-z]*o errtrace)/.exec(text) ?? []
   if (sign !== undefined)

@@ -1,6 +1,6 @@
 // Background jobs. Each runs at once, until it ends or would block forever, and then the script goes on.
 import { UnsupportedCall } from '../model/program.ts'
-import { FAILURE, SUCCESS, type Call, type Output, type ShellCommands } from './command.ts'
+import { FAILURE, SUCCESS, type CommandCall, type Output, type ShellCommands } from './command.ts'
 import { runOperands } from './process-commands.ts'
 import { ResultUse } from './result-use.ts'
 import { JOB_VARIABLE } from './rewriter.ts'
@@ -46,7 +46,7 @@ export class Jobs {
     return SUCCESS
   }
 
-  #end({ context }: Call): Output {
+  #end({ context }: CommandCall): Output {
     const pid = String(FIRST_PID + this.#exitCodes.size)
     this.#exitCodes.set(pid, this.isSuspended ? null : Number(context.env.get('?')))
     context.env.set(JOB_VARIABLE, pid)
@@ -61,7 +61,7 @@ export class Jobs {
   }
 
   /** Only a command that would never end times out. The script's own limits apply to the others. */
-  async #timeout(call: Call): Promise<Output> {
+  async #timeout(call: CommandCall): Promise<Output> {
     const { use } = call.shell.at
     this.#start()
     try {
@@ -74,7 +74,7 @@ export class Jobs {
     }
   }
 
-  #wait({ args, shell }: Call): Output {
+  #wait({ args, shell }: CommandCall): Output {
     const pids = args.filter((arg) => this.#exitCodes.has(arg))
     const exitCodes = pids.map((pid) => this.#exitCodes.get(pid))
     // Without an ID, it may be a child shell that waits only for its own jobs.
@@ -82,14 +82,14 @@ export class Jobs {
   }
 
   /** Traps use `kill $(jobs -p)`. */
-  #list({ args }: Call): Output {
+  #list({ args }: CommandCall): Output {
     const running = [...this.#exitCodes.keys()].filter((pid) => this.#exitCodes.get(pid) === null)
     if (running.length > 0 && !args.join().includes('p'))
       throw new UnsupportedCall('jobs is supported only with -p')
     return { exitCode: 0, stdout: running.map((pid) => `${pid}\n`).join('') }
   }
 
-  #kill({ args }: Call): Output {
+  #kill({ args }: CommandCall): Output {
     const running = args.filter((arg) => this.#exitCodes.get(arg) === null)
     if (args[0] === '-0') return running.length > 0 || args.includes(OWN_PID) ? SUCCESS : FAILURE
 

@@ -9,7 +9,7 @@ import type * as JqWasm from 'jq-wasm'
 import { messageOf } from '../../src/base/errors.ts'
 import { lazyPackage, packageFilePath } from '../../src/base/lazy-package.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import { MAX_OUTPUT_BYTES, type Call, type Output } from './command.ts'
+import { MAX_OUTPUT_BYTES, type CommandCall, type Output } from './command.ts'
 
 type SystemCall = (...args: number[]) => number
 type SystemCalls = Record<string, SystemCall>
@@ -39,7 +39,7 @@ const ENOENT = 44
 const library = lazyPackage<typeof JqWasm>('jq-wasm')
 let compiled: object | null = null
 
-export async function jq(call: Call, timeoutMs = TIMEOUT_MS): Promise<Output> {
+export async function jq(call: CommandCall, timeoutMs = TIMEOUT_MS): Promise<Output> {
   const module = (compiled ??= new WebAssembly.Module(
     readFileSync(packageFilePath('jq-wasm/jq.wasm')),
   ))
@@ -59,7 +59,7 @@ export async function jq(call: Call, timeoutMs = TIMEOUT_MS): Promise<Output> {
 }
 
 class JqProcess {
-  readonly #call: Call
+  readonly #call: CommandCall
   /** The unread bytes, by file descriptor. */
   readonly #inputs = new Map<number, Buffer>()
   readonly #stdout: Buffer[] = []
@@ -67,7 +67,7 @@ class JqProcess {
   #outputBytes = 0
   #exports!: Exports
 
-  constructor(call: Call) {
+  constructor(call: CommandCall) {
     this.#call = call
     this.#inputs.set(0, call.stdin)
   }

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'
 import { Bash } from 'just-bash/browser'
 import { UnsupportedCall } from '../model/program.ts'
-import type { Call, Output, ShellCommand } from './command.ts'
+import type { CommandCall, Output, ShellCommand } from './command.ts'
 
 /** A variable that marks a command as one that must not be rewritten. */
 export const UTILITY_MARK = '__utility'
@@ -21,7 +21,7 @@ export const TEXT_MARK = '\uE001'
 const FINAL_MARK = new RegExp(`${TEXT_MARK}$`)
 
 /** Stops the script if the result may differ from the real utility's. */
-export async function runUtility(name: string, call: Call): Promise<Output> {
+export async function runUtility(name: string, call: CommandCall): Promise<Output> {
   const command = `${name} ${call.args.join(' ')}`
 
   // A character does no harm if the result is the same with one that the interpreter handles.
@@ -39,7 +39,7 @@ export async function runUtility(name: string, call: Call): Promise<Output> {
 }
 
 /** The standard input, and the files that the arguments name, by absolute path. */
-export async function readOperands(call: Call): Promise<Map<string, string>> {
+export async function readOperands(call: CommandCall): Promise<Map<string, string>> {
   const { files } = call.shell
   const inputs = new Map([['/dev/stdin', String(call.stdin)]])
   for (const path of call.args.map((arg) => posix.resolve(call.cwd, arg))) {
@@ -52,7 +52,7 @@ export async function readOperands(call: Call): Promise<Map<string, string>> {
 /** Runs a utility on a file system of its own. Returns its exit code, output and files. */
 async function tryOut(
   name: string,
-  { args, env, cwd }: Call,
+  { args, env, cwd }: CommandCall,
   inputs: ReadonlyMap<string, string>,
 ): Promise<string> {
   const bash = new Bash({ files: Object.fromEntries(inputs), env, cwd, defenseInDepth: false })
@@ -65,7 +65,10 @@ async function tryOut(
   return [exitCode, stdout, ...contents].join('\0')
 }
 
-async function execute(name: string, { args, env, cwd, stdin, context }: Call): Promise<Output> {
+async function execute(
+  name: string,
+  { args, env, cwd, stdin, context }: CommandCall,
+): Promise<Output> {
   // The interpreter's versions bypass the checks in `ScriptFiles`.
   for (const path of /^(cp|mv|ln|ls|find|stat)$/.test(name) ? args : []) {
     if (!path.startsWith('-')) await context.fs.exists(posix.resolve(cwd, path))
@@ -91,7 +94,10 @@ async function execute(name: string, { args, env, cwd, stdin, context }: Call): 
 }
 
 /** Runs the interpreter's utility, and corrects its output. */
-export function edited(name: string, edit: (stdout: string, call: Call) => string): ShellCommand {
+export function edited(
+  name: string,
+  edit: (stdout: string, call: CommandCall) => string,
+): ShellCommand {
   return async (call) => {
     const output = await runUtility(name, call)
     return { ...output, stdout: edit(String(output.stdout), call) }

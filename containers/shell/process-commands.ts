@@ -1,7 +1,14 @@
 // The commands that start other commands, or wait.
 import { posix } from 'node:path'
 import { UnsupportedCall } from '../model/program.ts'
-import { aliases, FAILURE, SUCCESS, type Call, type Output, type ShellCommands } from './command.ts'
+import {
+  aliases,
+  FAILURE,
+  SUCCESS,
+  type CommandCall,
+  type Output,
+  type ShellCommands,
+} from './command.ts'
 import { xargs } from './xargs.ts'
 
 const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
@@ -32,7 +39,7 @@ export const PROCESS_COMMANDS: ShellCommands = {
   },
 }
 
-async function startShell(call: Call): Promise<Output> {
+async function startShell(call: CommandCall): Promise<Output> {
   const { shell, cwd, stdin } = call
   const operands = [...call.args]
   const flags: string[] = []
@@ -70,7 +77,7 @@ async function startShell(call: Call): Promise<Output> {
 }
 
 /** Runs the command that follows a wrapper's options and its own operands. */
-export function runOperands(call: Call, ownOperands: number): Promise<Output> {
+export function runOperands(call: CommandCall, ownOperands: number): Promise<Output> {
   const { args, shell } = call
   const start = args.findIndex(
     (arg, at) => !arg.startsWith('-') && !/^-[sku]$/.test(args[at - 1] ?? ''),
@@ -78,7 +85,7 @@ export function runOperands(call: Call, ownOperands: number): Promise<Output> {
   return shell.spawn(args.slice(start + ownOperands), call)
 }
 
-function env(call: Call): Output | Promise<Output> {
+function env(call: CommandCall): Output | Promise<Output> {
   const words = [...call.args]
   const variables = new Map(Object.entries(call.env))
   while (/^-|=/.test(words[0] ?? '')) {
@@ -94,7 +101,7 @@ function env(call: Call): Output | Promise<Output> {
   return { exitCode: 0, stdout: [...variables].map((entry) => `${entry.join('=')}\n`).join('') }
 }
 
-async function sleep({ args: [duration = ''], shell }: Call): Promise<Output> {
+async function sleep({ args: [duration = ''], shell }: CommandCall): Promise<Output> {
   if (/^inf(inity)?$/i.test(duration)) return shell.idle({ isCertain: true })
 
   const [, amount, unit = ''] = /^(\d*\.?\d+)([smhd]?)$/.exec(duration) ?? []

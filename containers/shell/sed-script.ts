@@ -4,15 +4,15 @@ import { PosixRegex } from './posix-regex.ts'
 import { formatAll } from './printf.ts'
 
 /** A null regex stands for the one that was used last. */
-export type Address =
+export type SedAddress =
   | { readonly kind: 'line'; readonly line: number; readonly step: number }
   | { readonly kind: 'following'; readonly count: number }
   | { readonly kind: 'last' }
   | { readonly kind: 'regex'; readonly regex: PosixRegex | null }
 
 export interface Instruction {
-  readonly first: Address | undefined
-  readonly last: Address | undefined
+  readonly first: SedAddress | undefined
+  readonly last: SedAddress | undefined
   readonly isNegated: boolean
   readonly name: string
   /** A text, label, path or exit code. For `s` its flags, and for `y` the characters to replace. */
@@ -68,7 +68,7 @@ export class SedParser {
     return instruction
   }
 
-  #address(): Address | undefined {
+  #address(): SedAddress | undefined {
     if (this.#take(/^\$/) !== undefined) return { kind: 'last' }
 
     const count = this.#take(/^\+(\d+)/)

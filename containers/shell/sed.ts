@@ -1,9 +1,9 @@
 // GNU's sed. The interpreter's differs in its patterns, its hold space and its line breaks.
 import { posix } from 'node:path'
-import { linesOf, MAX_OUTPUT_BYTES, type Call, type Output } from './command.ts'
+import { linesOf, MAX_OUTPUT_BYTES, type CommandCall, type Output } from './command.ts'
 import { reject } from './library-utilities.ts'
 import type { PosixRegex } from './posix-regex.ts'
-import { SedParser, type Address, type Instruction } from './sed-script.ts'
+import { SedParser, type SedAddress, type Instruction } from './sed-script.ts'
 import { Operands, parseOptions } from './text-operands.ts'
 
 /** The last line of the input may lack its line break, and the output then lacks it too. */
@@ -24,7 +24,7 @@ const UNREADABLE_INPUT = 2
 const LIST_WIDTH = 69
 const LIST_ESCAPES = '\\\x07\b\f\n\r\t\v'
 
-export async function sed(call: Call): Promise<Output> {
+export async function sed(call: CommandCall): Promise<Output> {
   const args = call.args.flatMap((arg) => {
     const [, letters, suffix] = /^-([nErsuz]*)i(.+)/.exec(arg) ?? []
     return suffix === undefined ? arg : [`-${letters}s`, `--in-place=${suffix}`]
@@ -253,7 +253,7 @@ class Editor {
     return line <= end || last.kind !== 'line' || (start === null && this.#isAt(first))
   }
 
-  #isAt(address: Address): boolean {
+  #isAt(address: SedAddress): boolean {
     if (address.kind === 'regex') return this.#use(address.regex).find(this.#pattern.text) !== null
     if (address.kind !== 'line') return this.#isAtEnd()
 

@@ -19,7 +19,7 @@ import {
   FAILURE,
   MAX_OUTPUT_BYTES,
   SUCCESS,
-  type Call,
+  type CommandCall,
   type CallingShell,
   type Output,
   type ProcessOptions,
@@ -29,7 +29,7 @@ import {
   type SourcedFile,
 } from './command.ts'
 import { exitAtUnsetVariables } from './corrections.ts'
-import type { Coverage } from './coverage.ts'
+import type { ScriptCoverage } from './coverage.ts'
 import { Jobs } from './jobs.ts'
 import { TEXT_MARK, UTILITY_MARK } from './library-utilities.ts'
 import { parseScript } from './parser.ts'
@@ -83,7 +83,7 @@ const STOCK_SCRIPT = /kafka-run-class|WAITFORIT_|wait_for_wrapper/
 /** These programs change only the files that their arguments name. */
 const FILE_TOOL = /(^|\/)(keytool|openssl)$/
 
-export type Outcome = { readonly at: Location } & (
+export type ShellOutcome = { readonly at: Location } & (
   | {
       readonly kind: 'exited'
       readonly exitCode: number
@@ -124,7 +124,7 @@ export class Shell implements CallingShell {
   #depth = 0
   #ended = new AbortController()
   #stopped = new AbortController()
-  #outcome: Outcome | null = null
+  #outcome: ShellOutcome | null = null
   /** Its output has the paths that the interpreter removes from its result. */
   #limitError: Partial<ExecResult> | null = null
   #process: ProcessOptions = {}
@@ -149,17 +149,21 @@ export class Shell implements CallingShell {
     return this.#ended.signal
   }
 
-  get coverage(): Coverage {
+  get coverage(): ScriptCoverage {
     return this.#rewriter.coverage
   }
 
   /** Runs a command of the Compose file. `source` names it in locations. Files outlast the call. */
-  run(words: readonly string[], source: string, process: ProcessOptions = {}): Promise<Outcome> {
+  run(
+    words: readonly string[],
+    source: string,
+    process: ProcessOptions = {},
+  ): Promise<ShellOutcome> {
     this.#process = process
     return runningShell.run(this, () => this.#run(words, source))
   }
 
-  async #run(words: readonly string[], source: string): Promise<Outcome> {
+  async #run(words: readonly string[], source: string): Promise<ShellOutcome> {
     const { files, hostname } = this.options.service
     const { cwd = '.', stdin = Buffer.of() } = this.#process
     const environment = { ...this.options.service.environment, ...this.#process.env }
@@ -213,7 +217,7 @@ export class Shell implements CallingShell {
   }
 
   /** Runs a program or a script file. Throws `UnsupportedCall`. */
-  async spawn([name, ...args]: readonly string[], call: Call): Promise<Output> {
+  async spawn([name, ...args]: readonly string[], call: CommandCall): Promise<Output> {
     this.#step()
     this.#rewriter.loaded = []
     if (this.signal.aborted) return FAILURE
@@ -234,7 +238,7 @@ export class Shell implements CallingShell {
   }
 
   /** Continues without a program. Throws `UnsupportedCall` if the script uses its result. */
-  skip(name: string, { args, cwd }: Call, problem: string): Output {
+  skip(name: string, { args, cwd }: CommandCall, problem: string): Output {
     const isFileTool = FILE_TOOL.test(name)
     if (this.at.use > (isFileTool ? ResultUse.CHAINED : ResultUse.NONE))
       throw new UnsupportedCall(problem)
@@ -449,7 +453,7 @@ export class Shell implements CallingShell {
     return this.#commands.get(name) ?? this.#commands.get(base)
   }
 
-  #findFile(name: string, { cwd, env }: Call): string | null {
+  #findFile(name: string, { cwd, env }: CommandCall): string | null {
     for (const directory of name.includes('/') ? [''] : (env['PATH'] ?? PATH).split(':')) {
       const path = posix.resolve(cwd, directory, name)
       const isPlaceholder = /^(\/usr)?\/bin\//.test(path) && !this.files.isProvided(path)
@@ -465,7 +469,7 @@ export class Shell implements CallingShell {
     this.options.onStep()
   }
 
-  #end(outcome: Outcome): void {
+  #end(outcome: ShellOutcome): void {
     this.#outcome ??= outcome
     this.#ended.abort()
   }

@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import { parseArgs } from 'node:util'
 import { UnsupportedCall } from '../model/program.ts'
-import { linesOf, readInputs, SUCCESS, type Call, type Output } from './command.ts'
+import { linesOf, readInputs, SUCCESS, type CommandCall, type Output } from './command.ts'
 
 type Compare = (a: string, b: string) => number
 
@@ -31,7 +31,7 @@ const OPTIONS = {
 const KEY = /^(\d+)(?:\.(\d+))?([bdfghMnrV]*)(?:,(\d+)(?:\.(\d+))?([bdfghMnrV]*))?$/
 const MONTHS = 'JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC'.split(' ')
 
-export async function sort(call: Call): Promise<Output> {
+export async function sort(call: CommandCall): Promise<Output> {
   const { args, env, cwd, shell } = call
   const locale = env['LC_ALL'] ?? env['LC_COLLATE'] ?? 'C'
   if (!/^(C\b|POSIX|$)/.test(locale))

@@ -1,6 +1,6 @@
 // `test` and `[`. The interpreter's uses doubles, takes any text for 0, and applies `!` to a whole list.
 import { compute } from './arithmetic.ts'
-import type { Call, Output } from './command.ts'
+import type { CommandCall, Output } from './command.ts'
 import { runUtility } from './library-utilities.ts'
 import { literalOf, type NodeOf } from './syntax-tree.ts'
 
@@ -32,7 +32,7 @@ export function isMishandledTest({ name, args }: NodeOf<'SimpleCommand'>): boole
   return isList || operands.some((text) => COMPARISONS.has(text ?? ''))
 }
 
-export async function testCommand(call: Call): Promise<Output> {
+export async function testCommand(call: CommandCall): Promise<Output> {
   const rest = [...call.args]
   try {
     const isTrue = rest.length > 0 && (await takeList(rest, '-o', call))
@@ -45,7 +45,11 @@ export async function testCommand(call: Call): Promise<Output> {
 }
 
 /** `-a` binds more tightly than `-o`. Each operand is evaluated. */
-async function takeList(rest: string[], operator: '-a' | '-o', call: Call): Promise<boolean> {
+async function takeList(
+  rest: string[],
+  operator: '-a' | '-o',
+  call: CommandCall,
+): Promise<boolean> {
   const takeOperand = (): Promise<boolean> =>
     operator === '-o' ? takeList(rest, '-a', call) : takeTerm(rest, call)
 
@@ -57,7 +61,7 @@ async function takeList(rest: string[], operator: '-a' | '-o', call: Call): Prom
   return operator === '-o' ? values.includes(true) : !values.includes(false)
 }
 
-async function takeTerm(rest: string[], call: Call): Promise<boolean> {
+async function takeTerm(rest: string[], call: CommandCall): Promise<boolean> {
   const [first, second = ''] = rest
   if (first === undefined) throw new InvalidTest('an argument is expected')
   if (rest.length > 2 && BINARY.test(second)) return evaluate(rest.splice(0, 3), call)
@@ -72,7 +76,7 @@ async function takeTerm(rest: string[], call: Call): Promise<boolean> {
   return value
 }
 
-async function evaluate(args: readonly string[], call: Call): Promise<boolean> {
+async function evaluate(args: readonly string[], call: CommandCall): Promise<boolean> {
   const [left = '', operator = '', right] = args
   const comparison = COMPARISONS.get(operator)
   if (comparison === undefined || right === undefined)

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { parseArgs } from 'node:util'
 import { messageOf } from '../../src/base/errors.ts'
-import { readInputs, type Call } from './command.ts'
+import { readInputs, type CommandCall } from './command.ts'
 import { reject } from './library-utilities.ts'
 
 /** The values of each option, by its letter if it has one. */
@@ -35,10 +35,10 @@ export class Operands {
   /** The messages about files that could not be read. */
   errors = ''
   readonly #program: string
-  readonly #call: Call
+  readonly #call: CommandCall
   #hasInvalidBytes = false
 
-  constructor(program: string, call: Call) {
+  constructor(program: string, call: CommandCall) {
     this.#program = program
     this.#call = call
   }

@@ -2,7 +2,7 @@
 //
 // The state is in variables, so that a subshell changes only its own copy.
 import { UnsupportedCall } from '../model/program.ts'
-import { SUCCESS, type Call, type Output, type ShellCommands } from './command.ts'
+import { SUCCESS, type CommandCall, type Output, type ShellCommands } from './command.ts'
 import type { Location } from './location.ts'
 
 /** Set for each call: the value of `$BASHPID`. */
@@ -47,7 +47,7 @@ export class Traps {
     },
   }
 
-  #set(call: Call): Output {
+  #set(call: CommandCall): Output {
     const { context, shell } = call
     const args = call.args[0] === '--' ? call.args.slice(1) : call.args
     const [action = '-p', ...names] = args.length === 1 && args[0] !== '-p' ? ['-', ...args] : args
@@ -77,7 +77,7 @@ export class Traps {
    * `probe` is 0 if the failure is tested, so that `set -e` would not apply. `earlierLength` is 0 if
    * the failed command has set the first ERR trap itself.
    */
-  #onError(call: Call): Promise<Output> {
+  #onError(call: CommandCall): Promise<Output> {
     const { args, context, shell } = call
     const { env } = context
     const [status = '', probe, earlierLength] = args
@@ -95,7 +95,7 @@ export class Traps {
   }
 
   /** The arguments are the exit code, if any, and a probe as for `#onError`. */
-  #onExit(call: Call): Promise<Output> {
+  #onExit(call: CommandCall): Promise<Output> {
     const { args, context, shell } = call
     const { env } = context
     const [given = '0'] = args.slice(0, -1)
@@ -118,7 +118,12 @@ export class Traps {
     return this.#run(call, action, trap.at, status)
   }
 
-  #run({ context, shell }: Call, action: string, at: Location, status: number): Promise<Output> {
+  #run(
+    { context, shell }: CommandCall,
+    action: string,
+    at: Location,
+    status: number,
+  ): Promise<Output> {
     const cause = this.#causes.push(shell.at) - 1
     context.env.set(COMMAND_VARIABLE, shell.coverage.stack.commandText())
     shell.at = at
@@ -126,17 +131,17 @@ export class Traps {
   }
 
   /** A subshell removes only its own copy of the variable. */
-  #removeExitTrap(call: Call): void {
+  #removeExitTrap(call: CommandCall): void {
     const trap = this.#find('EXIT', call)
     if (trap?.process === processOf(call)) this.pending.delete(trap)
     call.context.env.delete(TRAP_VARIABLES.EXIT)
   }
 
-  #find(condition: Condition, { context }: Call): Trap | undefined {
+  #find(condition: Condition, { context }: CommandCall): Trap | undefined {
     return this.#traps[Number.parseInt(context.env.get(TRAP_VARIABLES[condition]) ?? '', 10)]
   }
 }
 
-function processOf({ context }: Call): string {
+function processOf({ context }: CommandCall): string {
   return context.env.get(PROCESS_VARIABLE) ?? '1'
 }

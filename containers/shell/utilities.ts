@@ -11,7 +11,7 @@ import {
   linesOf,
   readInputs,
   SUCCESS,
-  type Call,
+  type CommandCall,
   type Output,
   type ShellCommand,
   type ShellCommands,
@@ -42,14 +42,17 @@ const SYSTEM_FACTS: Readonly<Record<string, string>> = {
 const MAX_SEQUENCE = 1_000_000
 
 const COMMANDS: ShellCommands = {
-  ...Object.fromEntries(NAMES.map((name) => [name, (call: Call) => runUtility(name, call)])),
+  ...Object.fromEntries(NAMES.map((name) => [name, (call: CommandCall) => runUtility(name, call)])),
   // There are no permissions, resource limits or terminal.
   ...aliases('chmod chown chgrp umask ulimit sync disown clear tput', () => SUCCESS),
   dos2unix: (call) => sed({ ...call, args: ['-i', 's/\r$//', ...call.args] }),
   realpath: (call) => runUtility('readlink', { ...call, args: ['-f', ...call.args] }),
   hostname: ({ shell }) => ({ exitCode: 0, stdout: `${shell.options.service.hostname}\n` }),
   ...Object.fromEntries(
-    ['id', 'uname', 'whoami'].map((name) => [name, (call: Call) => describeSystem(name, call)]),
+    ['id', 'uname', 'whoami'].map((name) => [
+      name,
+      (call: CommandCall) => describeSystem(name, call),
+    ]),
   ),
   uuidgen: () => ({ exitCode: 0, stdout: `${randomUUID()}\n` }),
   ...aliases('test __test', testCommand),
@@ -119,13 +122,13 @@ function reportMissingFiles(name: string, command: ShellCommand): ShellCommand {
 }
 
 /** The interpreter's treats binary files as text. */
-function cat(call: Call): Output | Promise<Output> {
+function cat(call: CommandCall): Output | Promise<Output> {
   const isPlain = call.args.every((arg) => call.shell.files.has(posix.resolve(call.cwd, arg)))
   return isPlain ? bytes(readInputs(call, call.args).join('')) : runUtility('cat', call)
 }
 
 /** The interpreter's date prints a conversion that it lacks. */
-function completeDate(text: string, { args }: Call): string {
+function completeDate(text: string, { args }: CommandCall): string {
   const isNow = !args.some((arg) => /^(-\w*d|--date)/.test(arg))
   const nanoseconds = (isNow ? String(Date.now()).slice(-3) : '').padEnd(9, '0')
   return text.replaceAll(/%(\d?)(.?)/g, (conversion, digits: string, letter: string) => {
@@ -135,7 +138,7 @@ function completeDate(text: string, { args }: Call): string {
 }
 
 /** The interpreter's lacks octal escapes. The real one counts bytes, so it replaces `ö` twice. */
-function tr(call: Call): Promise<Output> {
+function tr(call: CommandCall): Promise<Output> {
   const { stdin } = call
   const args = call.args.map((arg) =>
     arg.replaceAll(/\\([0-7]{1,3})|\\./g, (escape, digits?: string) =>
@@ -157,7 +160,7 @@ function tr(call: Call): Promise<Output> {
 }
 
 /** The interpreter's takes an escaped byte for a character. */
-function echo(call: Call): Output | Promise<Output> {
+function echo(call: CommandCall): Output | Promise<Output> {
   const [option = '', ...words] = call.args
   if (!/^-n?en?$/.test(option) || !/\\(x[89a-f]|0[23]\d\d)/i.test(words.join(' ')))
     return runUtility('echo', call)
@@ -169,7 +172,7 @@ function echo(call: Call): Output | Promise<Output> {
   }
 }
 
-async function printf(call: Call): Promise<Output> {
+async function printf(call: CommandCall): Promise<Output> {
   const [option, variable = '', ...rest] = call.args
   const args = option === '-v' ? rest : call.args
   const [format = '', ...values] = args[0] === '--' ? args.slice(1) : args
@@ -187,7 +190,7 @@ async function printf(call: Call): Promise<Output> {
 }
 
 /** The interpreter's uses doubles, and lacks -f. */
-function seq(call: Call): Output | Promise<Output> {
+function seq(call: CommandCall): Output | Promise<Output> {
   const start = call.args.findLastIndex((arg) => !/^-?\d+$/.test(arg)) + 1
   const options = call.args.slice(0, start).map((arg) => `${arg}\0`)
   const match = /^(-w\0)?(?:-s\0?([^\0]+)\0)?(?:-f\0?([^\0]+)\0)?$/.exec(options.join(''))
@@ -209,7 +212,7 @@ function seq(call: Call): Output | Promise<Output> {
 }
 
 /** The interpreter's uses doubles. */
-function expr(call: Call): Output | Promise<Output> {
+function expr(call: CommandCall): Output | Promise<Output> {
   const [, left, operator = '', right = ''] =
     /^(-?\d+) ([-+*/%]|[<>]=?|!?=) (-?\d+)$/.exec(call.args.join(' ')) ?? []
   if (left === undefined || BigInt(right) === 0n)
@@ -225,7 +228,7 @@ function expr(call: Call): Output | Promise<Output> {
 }
 
 /** The interpreter's treats decoded bytes as text. */
-function base64(call: Call): Output | Promise<Output> {
+function base64(call: CommandCall): Output | Promise<Output> {
   const [option, ...paths] = call.args
   const [text = ''] = option === '-d' || option === '--decode' ? readInputs(call, paths) : ['?']
   if (!/^[a-z\d+/\n]*=*\n*$/i.test(text)) return runUtility('base64', call)
@@ -233,7 +236,7 @@ function base64(call: Call): Output | Promise<Output> {
 }
 
 /** The interpreter's prints other offsets, and takes `-tx1` for another format. */
-function od(call: Call): Output | Promise<Output> {
+function od(call: CommandCall): Output | Promise<Output> {
   const options = call.args.join(' ')
   const [, path] = /^-A ?n -t ?x1(?: ([^-]\S*))?$/.exec(options) ?? [null, null]
   if (path === null) {
@@ -250,7 +253,7 @@ function od(call: Call): Output | Promise<Output> {
   return bytes(lines.join(''))
 }
 
-function tail(call: Call): Output | Promise<Output> {
+function tail(call: CommandCall): Output | Promise<Output> {
   const { args, shell } = call
   const [, plus, count, path = '-'] = /^-c ?(\+?)([1-9]\d*)(?: (\S+))?$/.exec(args.join(' ')) ?? []
   if (count !== undefined)
@@ -268,7 +271,7 @@ function tail(call: Call): Output | Promise<Output> {
 }
 
 /** POSIX cut prints a line without the delimiter unchanged. The interpreter's prints an empty line. */
-async function cut(call: Call): Promise<Output> {
+async function cut(call: CommandCall): Promise<Output> {
   // GNU's cut counts bytes, even with -c.
   const [, first, dash, last, path] =
     /^-[bc] ?(\d*)(-?)(\d*)(?: ([^-].*))?$/.exec(call.args.join(' ')) ?? []
@@ -308,7 +311,7 @@ async function cut(call: Call): Promise<Output> {
 }
 
 /** Counts bytes for -c. Adds `-n -1`, with which scripts separate a response from its status code. */
-function head(call: Call): Output | Promise<Output> {
+function head(call: CommandCall): Output | Promise<Output> {
   const [, unit, count, path = '-'] =
     /^-(c|n(?= ?-)) ?(-?[1-9]\d*)(?: (\S+))?$/.exec(call.args.join(' ')) ?? []
   if (unit === undefined) return runUtility('head', call)
@@ -323,14 +326,14 @@ function bytes(text: string): Output {
   return { exitCode: 0, stdout: Buffer.from(text, 'latin1') }
 }
 
-function describeSystem(name: string, { args }: Call): Output {
+function describeSystem(name: string, { args }: CommandCall): Output {
   const command = [name, ...args].join(' ')
   const fact = SYSTEM_FACTS[command]
   if (fact === undefined) throw new UnsupportedCall(`${command} is not supported`)
   return { exitCode: 0, stdout: `${fact}\n` }
 }
 
-function envsubst({ args: [format], env, stdin }: Call): Output {
+function envsubst({ args: [format], env, stdin }: CommandCall): Output {
   if (format?.startsWith('-')) throw new UnsupportedCall(`envsubst ${format} is not supported`)
 
   const stdout = String(stdin).replaceAll(/\$(?:[a-z_]\w*|\{[a-z_]\w*\})/gi, (reference) => {

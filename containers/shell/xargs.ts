@@ -1,7 +1,7 @@
 // The interpreter's own xargs rejects `-I{}`, and splits its input differently from POSIX xargs.
 import { parseArgs } from 'node:util'
 import { UnsupportedCall } from '../model/program.ts'
-import { joinOutputs, type Call, type Output } from './command.ts'
+import { joinOutputs, type CommandCall, type Output } from './command.ts'
 
 const OPTIONS = {
   replace: { type: 'string', short: 'I' },
@@ -16,7 +16,7 @@ const OPTIONS = {
 const ITEM = /(?:"[^"]*"|'[^']*'|\\.|[^ \t])+/g
 const COMMAND_FAILED = 123
 
-export async function xargs(call: Call): Promise<Output> {
+export async function xargs(call: CommandCall): Promise<Output> {
   const { args, shell, stdin } = call
   const { tokens } = parseArgs({ args, options: OPTIONS, strict: false, tokens: true })
   const start = tokens.find(({ kind }) => kind === 'positional')?.index ?? args.length

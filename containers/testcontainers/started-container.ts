@@ -6,7 +6,7 @@ import {
   findOrigin,
   traceDirectory,
   type DiagnosisSource,
-  type Origin,
+  type TestOrigin,
 } from '../../fixture/internal.ts'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
@@ -88,7 +88,7 @@ export class StartedKafkaContainer implements AsyncDisposable {
   readonly #directory = temporaryDirectory()
   readonly #followers: PassThrough[] = []
   #ports: ReadonlyMap<number, number> = new Map()
-  #origin: Origin | null = null
+  #origin: TestOrigin | null = null
   #isWatched = false
   #requests = 0
   #socketPath = ''
@@ -239,7 +239,7 @@ export class StartedKafkaContainer implements AsyncDisposable {
     return { getId: () => this.getId(), copyArchiveFromContainer: this.copyArchiveFromContainer }
   }
 
-  #watch(origin: Origin): void {
+  #watch(origin: TestOrigin): void {
     const source: DiagnosisSource = {
       bootstrapServers: `${this.getHost()}:${this.getFirstMappedPort()}`,
       isStopped: () => this.isStopped,

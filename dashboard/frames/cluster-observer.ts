@@ -13,7 +13,7 @@ import type {
   LogState,
   LogTail,
   NodeState,
-  PartitionState,
+  FramePartition,
   ReplicaState,
 } from '../model/frame.ts'
 import type { FrameStyle, NodeSample } from './node-sample.ts'
@@ -113,7 +113,7 @@ export class ClusterObserver {
     { name: topic, id: topicId, partitions, uncleanElection }: TopicStatus,
     hosted: ReplicasByBroker,
     nowMs: number,
-  ): readonly PartitionState[] {
+  ): readonly FramePartition[] {
     return partitions.map(({ partition, leader, leaderEpoch, isr, replicas: brokers }) => {
       const id = topicPartitionKey(topic, partition)
       let minInsyncReplicas = 1

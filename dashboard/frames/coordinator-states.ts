@@ -1,6 +1,6 @@
 import type { GroupStatus, SharePartitionView } from '../../broker/index.ts'
 import type { EventMarks } from './event-marks.ts'
-import type { GroupState, PartitionState, TransactionState } from '../model/frame.ts'
+import type { GroupState, FramePartition, FrameTransaction } from '../model/frame.ts'
 import type { FrameStyle, NodeSample } from './node-sample.ts'
 
 /** The limit for a group's offsets, and for one member's assignment. */
@@ -10,7 +10,7 @@ type Position = Pick<SharePartitionView, 'key' | 'startOffset' | 'completeCount'
 
 export function groupsOf(
   nodes: readonly NodeSample[],
-  partitions: readonly PartitionState[],
+  partitions: readonly FramePartition[],
   marks: EventMarks,
   style: FrameStyle,
 ): readonly GroupState[] {
@@ -56,7 +56,7 @@ function committed({ offsets }: GroupStatus): Position[] {
 function sharePositions(
   group: string,
   nodes: readonly NodeSample[],
-  partitions: ReadonlyMap<string, PartitionState>,
+  partitions: ReadonlyMap<string, FramePartition>,
 ): Position[] {
   const all = nodes.flatMap(({ id: coordinator, status }) =>
     (status?.sharePartitions ?? [])
@@ -69,13 +69,13 @@ function sharePositions(
   return [...pickCurrent(all, nodes, ({ isFromLeader }) => Number(isFromLeader))]
 }
 
-function highWatermarkOf(partition: PartitionState | undefined): number {
+function highWatermarkOf(partition: FramePartition | undefined): number {
   const replicas = partition?.replicas ?? []
   const leader = replicas.find(({ broker }) => broker === partition?.leader)?.log
   return leader?.highWatermark ?? Math.max(0, ...replicas.map(({ log }) => log?.highWatermark ?? 0))
 }
 
-export function transactionsOf(nodes: readonly NodeSample[]): readonly TransactionState[] {
+export function transactionsOf(nodes: readonly NodeSample[]): readonly FrameTransaction[] {
   const transactions = nodes.flatMap(({ id: coordinator, status }) =>
     (status?.transactions ?? []).map(({ transactionalId: id, ...transaction }) => ({
       id,

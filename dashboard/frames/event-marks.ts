@@ -2,7 +2,7 @@ import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { KafketteEvent } from '../../src/ports/events.ts'
 import { nodeIdOf } from './describe-event.ts'
 import { shorten } from '../../src/base/shorten.ts'
-import type { GroupState, LogCell, LogTail, PartitionState, ReplicaState } from '../model/frame.ts'
+import type { GroupState, LogCell, LogTail, FramePartition, ReplicaState } from '../model/frame.ts'
 
 const ELECTION_SHOWN_MS = 15_000
 const TRUNCATION_SHOWN_MS = 30_000
@@ -17,7 +17,7 @@ interface Mark<Value> {
 
 /** Remembers the changes that frames would miss, because they happen between two samples. */
 export class EventMarks {
-  readonly #elections = new Map<string, Mark<PartitionState['election']>>()
+  readonly #elections = new Map<string, Mark<FramePartition['election']>>()
   readonly #truncations = new Map<string, Mark<ReplicaState['truncation']>>()
   /** The last known records of each replica. */
   readonly #tails = new Map<string, readonly LogCell[]>()
@@ -59,7 +59,7 @@ export class EventMarks {
     if (this.#tails.get(key) !== cells) store(this.#tails, key, cells)
   }
 
-  election(partition: string, nowMs: number): PartitionState['election'] {
+  election(partition: string, nowMs: number): FramePartition['election'] {
     return current(this.#elections.get(partition), nowMs - ELECTION_SHOWN_MS)
   }
 

@@ -2,7 +2,12 @@ import { replayedMessages } from './replayed-messages.ts'
 import type { FeedItem } from '../model/feed-item.ts'
 import { applyPatch, diffFrames, EMPTY_FRAME } from '../model/frame-patch.ts'
 import type { Frame } from '../model/frame.ts'
-import { FAULT_INJECTED, type Outcome, type Recording, type Step } from '../model/recording.ts'
+import {
+  FAULT_INJECTED,
+  type RecordedOutcome,
+  type Recording,
+  type RecordingStep,
+} from '../model/recording.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
 import { RunFeed } from './run-feed.ts'
 import { shiftRecording } from './shift-recording.ts'
@@ -31,7 +36,7 @@ export class Recorder {
   /** What the frames of this run lack. */
   readonly notes: string[] = []
   readonly #limits: RecordingLimits
-  #steps: Step[] = []
+  #steps: RecordingStep[] = []
   #details = new Map<number, MessageDetail>()
   #frame = EMPTY_FRAME
   /** All messages of the last frame, of which its step has only some. */
@@ -77,7 +82,7 @@ export class Recorder {
   }
 
   /** `notes` say which run this is. */
-  toRecording(outcome: Outcome, notes: readonly string[]): Recording {
+  toRecording(outcome: RecordedOutcome, notes: readonly string[]): Recording {
     const [steps, items] = [this.#droppedSteps, this.#droppedItems]
     const omitted = `To limit its size, the replay omits ${steps} steps and ${items} events.`
     return shiftRecording({
@@ -95,7 +100,7 @@ export class Recorder {
   /** The feed items of a dropped step move to the next step that is kept. */
   #thinSteps(): void {
     const kept = selectSteps(this.#steps)
-    const steps: Step[] = []
+    const steps: RecordingStep[] = []
     let [frame, previous] = [EMPTY_FRAME, EMPTY_FRAME]
     let feed = new Map<number, FeedItem>()
     const shown = new Set<number>()
@@ -130,7 +135,7 @@ export class Recorder {
 }
 
 /** Selects the first step, the last step, and the most important one in each of equal periods. */
-function selectSteps(steps: readonly Step[]): ReadonlySet<Step | undefined> {
+function selectSteps(steps: readonly RecordingStep[]): ReadonlySet<RecordingStep | undefined> {
   const [first, last] = [steps[0], steps.at(-1)]
   const startMs = first?.patch.atMs ?? 0
   const periodMs = ((last?.patch.atMs ?? 0) - startMs + 1) / Math.floor(steps.length / 2 - 1)
@@ -143,7 +148,7 @@ function selectSteps(steps: readonly Step[]): ReadonlySet<Step | undefined> {
     ),
   )
   // The step before a truncation is the only one that has the divergent records.
-  const rank = (step: Step): number =>
+  const rank = (step: RecordingStep): number =>
     step.feed.reduce((max, i) => Math.max(max, rankOf(i)), beforeTruncation.has(step) ? 1.5 : 0)
   const best = [...periods.values()].map((all) => all.sort((a, b) => rank(a) - rank(b)).at(-1))
   return new Set([first, ...best, last])

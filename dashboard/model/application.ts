@@ -2,14 +2,14 @@
 // Times are the host's, in milliseconds since the epoch.
 import type { ClientError, FlowCount, GroupLink } from '../../failures/history/traffic-counts.ts'
 
-export interface Application {
+export interface ApplicationMap {
   readonly atMs: number
   readonly bootstrapServers: string
   /** The client ID of the dashboard and of `k.produce`. Only its writes are counted. */
   readonly ownClientId: string
   /** The topics of the Connect workers and the schema registry, whatever their names. */
   readonly internalTopics: readonly string[]
-  readonly flows: readonly Flow[]
+  readonly flows: readonly ApplicationFlow[]
   readonly groupLinks: readonly GroupLink[]
   readonly errors: readonly ClientError[]
   readonly connectors: readonly MappedConnector[]
@@ -19,7 +19,7 @@ export interface Application {
   readonly isIncomplete: boolean
 }
 
-export interface Flow extends FlowCount {
+export interface ApplicationFlow extends FlowCount {
   /** Records per second. */
   readonly rate: number
   /** Up to 5 s late. Absent if no request had records. */

@@ -20,9 +20,9 @@ export interface Frame extends FrameLists {
 export interface FrameLists {
   readonly nodes: readonly NodeState[]
   readonly topics: readonly TopicState[]
-  readonly partitions: readonly PartitionState[]
+  readonly partitions: readonly FramePartition[]
   readonly groups: readonly GroupState[]
-  readonly transactions: readonly TransactionState[]
+  readonly transactions: readonly FrameTransaction[]
   readonly workers: readonly WorkerState[]
   readonly faults: readonly FaultState[]
   readonly clients: readonly ClientState[]
@@ -66,7 +66,7 @@ export interface TopicState {
 }
 
 /** The leader and ISR are the controller's; each replica reports its own log. */
-export interface PartitionState {
+export interface FramePartition {
   /** `topic-partition`. */
   readonly id: string
   readonly topic: string
@@ -85,7 +85,7 @@ export interface PartitionState {
   readonly election?: { readonly leader: number; readonly isUnclean: boolean }
 }
 
-export function hasRecords({ replicas }: PartitionState): boolean {
+export function hasRecords({ replicas }: FramePartition): boolean {
   return replicas.some(({ log }) => log !== null && log.end > log.start)
 }
 
@@ -167,7 +167,7 @@ export interface MemberState {
   readonly partitions: readonly string[]
 }
 
-export interface TransactionState {
+export interface FrameTransaction {
   /** The transactional ID. */
   readonly id: string
   readonly state: string

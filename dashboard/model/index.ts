@@ -6,7 +6,7 @@ export {
   type OffsetChange,
   type PluginSetting,
 } from './admin.ts'
-export type { Application, Flow, MappedConnector } from './application.ts'
+export type { ApplicationMap, ApplicationFlow, MappedConnector } from './application.ts'
 export { isTaught, type Concept } from './concepts.ts'
 export type { Exhibit, SchemasState, SerializedRecord } from './exhibit.ts'
 export type { FeedItem } from './feed-item.ts'
@@ -25,7 +25,7 @@ export {
   type LogState,
   type LogTail,
   type NodeState,
-  type PartitionState,
+  type FramePartition,
   type ProcessState,
   type WorkerState,
 } from './frame.ts'
@@ -44,7 +44,7 @@ export {
 export { hasExited } from './process-state.ts'
 export { MAX_COUNTED_RECORDS, type GroupCounts, type RecordCounts } from './record-counts.ts'
 export { compileSearch, findMatch, MAX_SEARCH_LENGTH } from './record-search.ts'
-export type { Outcome, Recording } from './recording.ts'
+export type { RecordedOutcome, Recording } from './recording.ts'
 export {
   PAGE_RECORDS,
   type FullRecord,

@@ -1,6 +1,6 @@
 import type { FeedItem } from './feed-item.ts'
 import type { FramePatch } from './frame-patch.ts'
-import type { Trace } from './trace.ts'
+import type { TraceDetails } from './trace.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
 
 /** The feed kind of the moment when a fault is injected. The timeline marks these items. */
@@ -9,23 +9,23 @@ export const FAULT_INJECTED = 'fault.injected'
 /** A finished run. */
 export interface Recording {
   /** In time order. The first patch applies to the empty frame. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly RecordingStep[]
   /** The messages of the steps, by ID. */
   readonly details?: Readonly<Record<number, MessageDetail>>
-  readonly outcome: Outcome
+  readonly outcome: RecordedOutcome
   /** Set if the run is a failed test. */
-  readonly trace?: Trace
+  readonly trace?: TraceDetails
   /** Which run this is, and what the recording lacks. */
   readonly notes: readonly string[]
 }
 
 /** The changes since the previous step. */
-export interface Step {
+export interface RecordingStep {
   readonly patch: FramePatch
   readonly feed: readonly FeedItem[]
 }
 
-export interface Outcome {
+export interface RecordedOutcome {
   /** `pass`, or the way in which the run did not pass. */
   readonly verdict: string
   readonly summary: string

@@ -1,7 +1,7 @@
 // Why a record has an output twice, or has one although its transaction aborted.
 import type { ProduceEntry } from '../history/entries.ts'
 import { isAcknowledged, type RecordRequests, type RecordRule } from './record-rule.ts'
-import type { Condition } from './rule.ts'
+import type { RuleCondition } from './rule.ts'
 
 export interface Duplicate extends RecordRequests {
   readonly app: 'service' | 'connector'
@@ -11,7 +11,7 @@ export interface Duplicate extends RecordRequests {
 }
 
 type Aborted = Pick<RecordRequests, 'abortedFetches'>
-type When = Condition<Duplicate>
+type When = RuleCondition<Duplicate>
 
 const sendsOf = ({ produces }: Duplicate): ProduceEntry[] => produces.filter(mayBeAppended)
 const lastSendMsOf = (record: Duplicate): number => sendsOf(record).at(-1)?.atMs ?? 0
@@ -23,13 +23,13 @@ const wasFetchedTwice: When = ({ fetches }) => fetches.length > 1
 const wasSentTwice: When = (record) => sendsOf(record).length > 1
 const wasInTransaction: When = (record) => sendsOf(record).at(-1)?.isTransactional === true
 const hadTxnCommit: When = ({ commits }) => commits.some((each) => each.isTransactional)
-const fetchedAborted: Condition<Aborted> = ({ abortedFetches }) => abortedFetches.length > 0
+const fetchedAborted: RuleCondition<Aborted> = ({ abortedFetches }) => abortedFetches.length > 0
 
-const readsUncommitted: Condition<Aborted> = ({ abortedFetches }) =>
+const readsUncommitted: RuleCondition<Aborted> = ({ abortedFetches }) =>
   abortedFetches.some(({ isReadCommitted }) => !isReadCommitted)
 
 /** With read_committed, the client filters a Fetch response, but the broker filters for a share group. */
-const mustFilter: Condition<Aborted> = ({ abortedFetches }) =>
+const mustFilter: RuleCondition<Aborted> = ({ abortedFetches }) =>
   abortedFetches.every(({ isReadCommitted, isShare }) => isReadCommitted && isShare !== true)
 
 const wasOnlyRetried: When = (record) =>

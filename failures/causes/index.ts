@@ -23,6 +23,6 @@ export {
   STALLED_APPLICATION,
   type LaggingPartition,
   type LastRequest,
-  type Stall,
+  type ApplicationStall,
 } from './stalled-application.ts'
 export { WRONG_AGGREGATE, WRONG_OUTPUT, type AggregateRule, type Incident } from './wrong-value.ts'

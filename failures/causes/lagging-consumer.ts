@@ -1,7 +1,7 @@
 // Why a consumer is behind in a partition.
 import type { FetchEntry, LastRequestEntry } from '../history/entries.ts'
 import { logOffsetOf } from '../history/generations.ts'
-import { fits, type Condition, type Rule } from './rule.ts'
+import { fits, type RuleCondition, type Rule } from './rule.ts'
 
 /** This many equal responses in a row are a loop. */
 export const LOOP = 3
@@ -59,7 +59,7 @@ export interface Lag {
   readonly crashes?: readonly { readonly atMs: number }[] | undefined
 }
 
-type When = Condition<Lag>
+type When = RuleCondition<Lag>
 
 const fetchedOffsetOf = ({ fetches }: Lag): number => (fetches?.at(-1)?.to ?? -1) + 1
 const ongoingFetchOf = ({ ongoing }: Lag): LastRequestEntry | undefined =>

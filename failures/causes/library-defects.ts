@@ -3,16 +3,16 @@
 import { libraryOf } from '../history/client-libraries.ts'
 import { entriesOf, type Events } from '../history/entries.ts'
 import { isFatal } from './record-rule.ts'
-import { fits, type Condition, type Rule } from './rule.ts'
+import { fits, type RuleCondition, type Rule } from './rule.ts'
 
-export interface Client {
+export interface ObservedClient {
   readonly events: Events
   readonly clientId?: string | null | undefined
 }
 
-type When = Condition<Client>
+type When = RuleCondition<ObservedClient>
 
-const nameOf = ({ events, clientId = null }: Client): string => libraryOf(events, clientId)
+const nameOf = ({ events, clientId = null }: ObservedClient): string => libraryOf(events, clientId)
 
 export const isLibrdkafka: When = (client) => /rdkafka|confluent/.test(nameOf(client))
 const isKafkajs: When = (client) => nameOf(client) === 'kafkajs'
@@ -42,7 +42,7 @@ export const LIBRARY_DEFECTS = [
   { cause: 'dropped-partition', needs: [isKafkajs] },
   { cause: 'heartbeat-hang', needs: [isKafkajs, awaitsHeartbeat], refutedBy: [hadFatalError] },
   { cause: 'no-partition-recheck', needs: [checksPartitionsOnce] },
-] as const satisfies readonly Rule<Client>[]
+] as const satisfies readonly Rule<ObservedClient>[]
 
 type Defect = (typeof LIBRARY_DEFECTS)[number]['cause']
 
@@ -63,6 +63,10 @@ export const HAZARDS = {
     'kafkajs 2.2.4 can deliver aborted records if the transactions of several producers overlap',
 } satisfies Partial<Record<Defect, string>>
 
-export function hasDefect(defect: Defect, events: Events, clientId: Client['clientId']): boolean {
+export function hasDefect(
+  defect: Defect,
+  events: Events,
+  clientId: ObservedClient['clientId'],
+): boolean {
   return LIBRARY_DEFECTS.some((row) => row.cause === defect && fits(row, { events, clientId }))
 }

@@ -4,7 +4,7 @@ import type { Events, RecordPosition } from '../history/entries.ts'
 import { Generations } from '../history/generations.ts'
 import { hasDefect } from './library-defects.ts'
 import { isAcknowledged, isFatal, type RecordRequests, type RecordRule } from './record-rule.ts'
-import type { Condition } from './rule.ts'
+import type { RuleCondition } from './rule.ts'
 
 const ACKS_ALL = -1
 /** It takes this many records to show that an application waits for its sends. */
@@ -42,7 +42,7 @@ export interface Loss extends RecordRequests {
   readonly unordered: readonly RecordPosition[]
 }
 
-type When = Condition<Loss>
+type When = RuleCondition<Loss>
 
 const commitMsOf = ({ commits }: Loss): number => commits.at(-1)?.atMs ?? Infinity
 
@@ -60,7 +60,7 @@ const wasCommitted: When = ({ commits }) => commits.length > 0
 const hadPlainCommit: When = ({ commits }) => commits.some((each) => !each.isTransactional)
 export const hadShutdown: When = ({ stops }) => stops.length > 0
 const hadRebalance: When = ({ faults }) => faults.some((name) => REBALANCES.has(name))
-export const hadOutage: Condition<Pick<Loss, 'faults'>> = ({ faults }) =>
+export const hadOutage: RuleCondition<Pick<Loss, 'faults'>> = ({ faults }) =>
   faults.some((name) => OUTAGES.has(name))
 
 // Its last Produce request.

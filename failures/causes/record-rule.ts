@@ -82,6 +82,6 @@ export function isFatal(error: string | null | undefined): boolean {
   return (error ?? 'NONE') !== 'NONE' && !isRetriable(ErrorCode[error as keyof typeof ErrorCode])
 }
 
-export function isAcknowledged(send: Journal.Outcome | undefined): boolean {
+export function isAcknowledged(send: Journal.RequestOutcome | undefined): boolean {
   return send?.error === 'NONE' && send.isDelivered
 }

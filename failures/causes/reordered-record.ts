@@ -1,7 +1,7 @@
 // Why a record was written after one that follows it in the input.
 import { isSamePartition, type ProduceEntry } from '../history/entries.ts'
 import { isAcknowledged, isFatal, type RecordRequests, type RecordRule } from './record-rule.ts'
-import type { Condition } from './rule.ts'
+import type { RuleCondition } from './rule.ts'
 
 /** `early` has overtaken `late`. `sends` are all Produce requests of the run. */
 export interface Reordering {
@@ -12,7 +12,7 @@ export interface Reordering {
   readonly isSplit?: boolean
 }
 
-type When = Condition<Reordering>
+type When = RuleCondition<Reordering>
 
 const appendOf = ({ produces }: RecordRequests): ProduceEntry | undefined =>
   produces.find(({ error }) => error === 'NONE')

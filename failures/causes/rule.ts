@@ -1,12 +1,12 @@
 /** Whether the history shows something about a subject, such as a record or a partition. */
-export type Condition<Subject> = (subject: Subject) => boolean
+export type RuleCondition<Subject> = (subject: Subject) => boolean
 
 /** A condition that was evaluated when the subject was found: the name of a boolean member. */
-export type Fact<Subject> = keyof {
+export type RuleFact<Subject> = keyof {
   [Name in keyof Subject as Subject[Name] extends boolean | undefined ? Name : never]: true
 }
 
-export type Conditions<Subject> = readonly (Condition<Subject> | Fact<Subject>)[]
+export type Conditions<Subject> = readonly (RuleCondition<Subject> | RuleFact<Subject>)[]
 
 /** One row of the table of causes. An earlier row is preferred to a later one. */
 export interface Rule<Subject, Cause extends string = string> {

@@ -1,6 +1,6 @@
 // What limits the rate at which a service drains a backlog. A count of requests is no evidence,
 // because a handler that sleeps also sends one per record. Each share comes from an experiment.
-import { fits, type Condition, type Rule } from './rule.ts'
+import { fits, type RuleCondition, type Rule } from './rule.ts'
 
 /** With this many requests for each record, the service has no batching. */
 const PER_RECORD = 0.5
@@ -68,7 +68,7 @@ export interface Limit {
   readonly remedy: string
 }
 
-type When = Condition<SlowService>
+type When = RuleCondition<SlowService>
 interface Row extends Rule<SlowService, LimitCause> {
   readonly describe: (service: SlowService) => string
   readonly remedy: string

@@ -3,7 +3,7 @@ import { entriesOf, isSamePartition } from '../history/entries.ts'
 import type { RecordPosition } from '../history/entries.ts'
 import { hasDefect, HAZARDS } from './library-defects.ts'
 import { isFatal, type Cause } from './record-rule.ts'
-import type { Condition, Rule } from './rule.ts'
+import type { RuleCondition, Rule } from './rule.ts'
 import {
   findStaleAddress,
   findStaleEpoch,
@@ -46,7 +46,7 @@ export interface LastRequest {
   readonly isPending: boolean
 }
 
-export interface Stall extends StalledClients {
+export interface ApplicationStall extends StalledClients {
   readonly partitions: readonly LaggingPartition[]
   /** The instance whose consumer has stopped sending requests. */
   readonly silent: string | null
@@ -57,10 +57,12 @@ export interface Stall extends StalledClients {
   readonly faults: readonly string[]
 }
 
-type When = Condition<Stall>
+type When = RuleCondition<ApplicationStall>
 
-const having = ({ partitions }: Stall, ...patterns: StallPattern[]): readonly LaggingPartition[] =>
-  partitions.filter(({ pattern }) => patterns.includes(pattern))
+const having = (
+  { partitions }: ApplicationStall,
+  ...patterns: StallPattern[]
+): readonly LaggingPartition[] => partitions.filter(({ pattern }) => patterns.includes(pattern))
 
 const isSilent: When = ({ silent }) => silent !== null
 const hasUndecodable: When = (stall) => stall.hasUndecodable
@@ -109,14 +111,14 @@ const isStuckInLookup: When = (stall) =>
     return pattern === 'request-loop' && STALE_METADATA.has(lastRequest?.error ?? '')
   })
 
-export interface StallRule extends Rule<Stall, Cause> {
+export interface StallRule extends Rule<ApplicationStall, Cause> {
   readonly pointsAtLibrary?: true
   readonly defect?: 'kafkajs-heartbeat-hang'
   readonly remedy?: string
-  readonly findStale?: (stall: Stall) => Staleness | null
+  readonly findStale?: (stall: ApplicationStall) => Staleness | null
 }
 
-function stale(cause: Cause, findStale: (stall: Stall) => Staleness | null): StallRule {
+function stale(cause: Cause, findStale: (stall: ApplicationStall) => Staleness | null): StallRule {
   return { cause, needs: [(stall) => findStale(stall) !== null], findStale }
 }
 

@@ -1,8 +1,8 @@
 // Why a partition cannot make progress. The rows need only the cluster's present state.
-import type { ClientState, CutState, Endpoint } from '../history/traffic.ts'
+import type { ClientState, CutState, MessageEndpoint } from '../history/traffic.ts'
 import { fits, type Rule } from './rule.ts'
 
-export interface Cluster {
+export interface StalledCluster {
   readonly nodes: readonly {
     readonly id: number
     readonly process: string
@@ -87,7 +87,7 @@ export const STALLED_PARTITION: readonly Row[] = [
 
 export function findStall(
   partition: Partition,
-  cluster: Cluster,
+  cluster: StalledCluster,
 ): { readonly row: Row; readonly text: string } | undefined {
   if (isHealthy(partition, cluster) || continuesUnaware(partition, cluster)) return undefined
 
@@ -97,7 +97,7 @@ export function findStall(
 }
 
 /** Saves examining each of a thousand partitions for every frame of the dashboard. */
-function isHealthy({ leader, isr, replicas }: Partition, cluster: Cluster): boolean {
+function isHealthy({ leader, isr, replicas }: Partition, cluster: StalledCluster): boolean {
   const hasCuts = cluster.cuts.length + (cluster.stalledFetches?.length ?? 0) > 0
   if (hasCuts || leader < 0 || isr.length < replicas.length) return false
 
@@ -107,7 +107,10 @@ function isHealthy({ leader, isr, replicas }: Partition, cluster: Cluster): bool
 }
 
 /** A deposed leader keeps committing records while no member of its ISR hears from the controller. */
-function continuesUnaware({ replicas, minInsyncReplicas }: Partition, cluster: Cluster): boolean {
+function continuesUnaware(
+  { replicas, minInsyncReplicas }: Partition,
+  cluster: StalledCluster,
+): boolean {
   const deposed = replicas.find(({ down, staleIsr }) => !down && staleIsr)
   const members = replicas.filter(({ broker }) => deposed?.staleIsr?.includes(broker))
   if (!deposed || members.length < Math.min(minInsyncReplicas, replicas.length)) return false
@@ -117,7 +120,7 @@ function continuesUnaware({ replicas, minInsyncReplicas }: Partition, cluster: C
   )
 }
 
-function examine(partition: Partition, cluster: Cluster) {
+function examine(partition: Partition, cluster: StalledCluster) {
   const { leader, leaderEpoch, isr, replicas, minInsyncReplicas } = partition
   const { down, log } = replicas.find(({ broker }) => broker === leader) ?? {}
   const deposed = replicas.find((it) => !it.down && it.staleIsr)
@@ -149,7 +152,10 @@ function examine(partition: Partition, cluster: Cluster) {
   return { ...partition, ...obstacles, ...facts, cluster, down, log, inSync, stuck, cutRoles }
 }
 
-function findCutRoles({ topic, leader }: Partition, { clients, cuts }: Cluster): readonly string[] {
+function findCutRoles(
+  { topic, leader }: Partition,
+  { clients, cuts }: StalledCluster,
+): readonly string[] {
   if (cuts.length === 0) return []
 
   const running = clients.filter((each) => each.process === 'running' && !each.isVirtual)
@@ -161,7 +167,7 @@ function findCutRoles({ topic, leader }: Partition, { clients, cuts }: Cluster):
 }
 
 /** Why the metadata cannot change, or `broker` cannot learn of a change. It completes "because". */
-function findObstacle({ nodes, cuts }: Cluster, broker?: number): string | undefined {
+function findObstacle({ nodes, cuts }: StalledCluster, broker?: number): string | undefined {
   // A frame does not always include the controllers.
   const voters = nodes.filter(({ quorum }) => quorum?.isVoter === true)
   if (voters.length === 0) return undefined
@@ -182,13 +188,13 @@ function findObstacle({ nodes, cuts }: Cluster, broker?: number): string | undef
   return isCutOff ? `broker ${broker} cannot reach the controller` : undefined
 }
 
-function canFollow({ broker, down }: Replica, leader: number, cluster: Cluster): boolean {
+function canFollow({ broker, down }: Replica, leader: number, cluster: StalledCluster): boolean {
   const { cuts, stalledFetches = [] } = cluster
   return !down && !isCut(cuts, leader, broker) && !isCut(stalledFetches, leader, broker)
 }
 
 /** A request and its response need both directions. */
-function isCut(cuts: readonly CutState[], a: Endpoint, b: Endpoint): boolean {
+function isCut(cuts: readonly CutState[], a: MessageEndpoint, b: MessageEndpoint): boolean {
   return cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a))
 }
 

@@ -3,7 +3,7 @@ import type { FetchEntry, ProduceEntry, ResetEntry } from '../history/entries.ts
 import { ABORTED_RECORD } from './extra-record.ts'
 import { hadOutage, type Loss } from './lost-record.ts'
 import { isFatal, type Cause, type RecordRule } from './record-rule.ts'
-import type { Condition, Rule } from './rule.ts'
+import type { RuleCondition, Rule } from './rule.ts'
 
 /** One event in a step of the schedule. */
 export interface Incident {
@@ -27,9 +27,9 @@ export interface AggregateRule extends Rule<Incident, Cause> {
   readonly effect: 'ahead' | 'behind'
 }
 
-const skippedInput: Condition<Incident> = ({ reset }) => (reset?.offset ?? 0) > 0
-const hadWeakAcks: Condition<Incident> = ({ truncatedSend }) => (truncatedSend?.acks ?? -1) >= 0
-const hadFatalError: Condition<Incident> = ({ send }) => isFatal(send?.error)
+const skippedInput: RuleCondition<Incident> = ({ reset }) => (reset?.offset ?? 0) > 0
+const hadWeakAcks: RuleCondition<Incident> = ({ truncatedSend }) => (truncatedSend?.acks ?? -1) >= 0
+const hadFatalError: RuleCondition<Incident> = ({ send }) => isFatal(send?.error)
 
 export const WRONG_OUTPUT: readonly RecordRule<Pick<Loss, 'faults'>>[] = [
   { cause: 'ignored-dependency-error', needs: [hadOutage] },

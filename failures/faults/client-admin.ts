@@ -1,7 +1,7 @@
 // The `admin` capability of a cluster that our admin client can reach.
 import type { Admin } from '../../src/client/index.ts'
 import type { KafkaError } from '../../src/client/kafka-error.ts'
-import type { AdminRequest, Capabilities, PartitionState, TopicSpec } from './cluster.ts'
+import type { AdminRequest, Capabilities, FaultPartition, TopicSpec } from './cluster.ts'
 import { fromPromise } from './steps.ts'
 
 type Client = Omit<Admin, 'close' | 'unknownProperties'>
@@ -19,7 +19,7 @@ export function clientAdmin(admin: Client): Capabilities['admin'] {
 export async function listPartitions(
   admin: Client,
   options = { includeInternal: true },
-): Promise<readonly PartitionState[]> {
+): Promise<readonly FaultPartition[]> {
   const names = (await admin.listTopics(options)).map(({ name }) => name)
   if (names.length === 0) return []
 

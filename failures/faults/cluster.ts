@@ -39,19 +39,23 @@ export interface TopicSpec {
   readonly configs: Readonly<Record<string, string>>
 }
 
-export interface Assignment {
+export interface ReplicaAssignment {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[]
 }
 
-export type PartitionState = Assignment & PartitionMetadata
+export type FaultPartition = ReplicaAssignment & PartitionMetadata
 
 export type AdminRequest =
   | { readonly op: 'create-topic'; readonly topic: string; readonly spec: TopicSpec }
   | { readonly op: 'delete-topic'; readonly topic: string }
   | { readonly op: 'create-partitions'; readonly topic: string; readonly count: number }
-  | { readonly op: 'reassign'; readonly topic: string; readonly moves: readonly Assignment[] }
+  | {
+      readonly op: 'reassign'
+      readonly topic: string
+      readonly moves: readonly ReplicaAssignment[]
+    }
   /** A null value removes the topic's own setting. */
   | {
       readonly op: 'alter-topic'
@@ -60,7 +64,11 @@ export type AdminRequest =
       readonly value: string | null
     }
   /** A preferred election covers all partitions. */
-  | { readonly op: 'elect'; readonly topic: string; readonly unclean?: readonly Assignment[] }
+  | {
+      readonly op: 'elect'
+      readonly topic: string
+      readonly unclean?: readonly ReplicaAssignment[]
+    }
 
 /** A method that returns null or false found nothing to act on, such as a node that is down. */
 export interface Capabilities {
@@ -111,7 +119,7 @@ export interface Capabilities {
     send(request: AdminRequest): Steps
     findTopic(name: string): Steps<TopicSpec | undefined>
     /** Includes those of the internal topics. */
-    listPartitions(): Steps<readonly PartitionState[]>
+    listPartitions(): Steps<readonly FaultPartition[]>
   }
   /** An address is `host:port`. Clients bootstrap from one that never changes. */
   readonly addresses: {

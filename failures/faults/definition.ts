@@ -4,7 +4,7 @@ import type { Capability, ClusterWith, Effect } from './cluster.ts'
 import type { MaybeSteps, Steps } from './steps.ts'
 
 /** A step of a fault that its runner may have to know about. */
-export type Change =
+export type FaultStep =
   | { readonly kind: 'moved'; readonly broker: number; readonly from: string; readonly to: string }
   /** The next step destroys records of this topic, and their offsets will be used again. */
   | { readonly kind: 'destroying'; readonly topic: string }
@@ -14,7 +14,7 @@ export type Change =
 
 /** The runner's part in a fault with several steps. It may wait in either method. */
 export interface FaultObserver {
-  report(text: string, change?: Change): Steps
+  report(text: string, change?: FaultStep): Steps
   /** Called between two steps, so that the clients can work with the cluster as it is now. */
   settle(): Steps
 }
@@ -28,7 +28,7 @@ export interface FaultRun<Params> extends FaultObserver {
 }
 
 /** Null or `missed` if the fault did not apply. `missed` completes "because ...". */
-export type Outcome = Effect | { readonly missed: string } | null
+export type InjectionOutcome = Effect | { readonly missed: string } | null
 
 /** The outcome of a fault that leaves nothing to undo. */
 export const APPLIED: Effect = {}
@@ -87,7 +87,7 @@ export interface FaultDefinition<
   /** The fault as an instruction, such as "Kill broker 2". A fault with a `condition` needs none. */
   instruct?(target: string, params: ParamsOf<Entries>): string
 
-  apply(cluster: ClusterWith<Needs>, run: FaultRun<ParamsOf<Entries>>): MaybeSteps<Outcome>
+  apply(cluster: ClusterWith<Needs>, run: FaultRun<ParamsOf<Entries>>): MaybeSteps<InjectionOutcome>
 }
 
 /** Gives `apply` the types of the fault's parameters and capabilities. */

@@ -2,7 +2,7 @@
 export { clientAdmin, listPartitions } from './client-admin.ts'
 export type {
   AdminRequest,
-  Assignment,
+  ReplicaAssignment,
   BitFlip,
   Capabilities,
   Capability,
@@ -12,17 +12,17 @@ export type {
   DiskFailure,
   Effect,
   FaultCluster,
-  PartitionState,
+  FaultPartition,
   Peers,
   TopicSpec,
 } from './cluster.ts'
 export {
   APPLIED,
   undoAll,
-  type Change,
+  type FaultStep,
   type FaultDefinition,
   type FaultObserver,
-  type Outcome,
+  type InjectionOutcome,
 } from './definition.ts'
 export { BACKUP_AGE_MS } from './disk-faults.ts'
 export {

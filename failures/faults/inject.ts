@@ -1,6 +1,6 @@
 // Applies a fault's definition to the targets that it has in a cluster.
 import type { Capability, ClusterWith, Effect, FaultCluster } from './cluster.ts'
-import type { FaultObserver, Outcome } from './definition.ts'
+import type { FaultObserver, InjectionOutcome } from './definition.ts'
 import { resultOf, wait, type Steps } from './steps.ts'
 import { describeLack, FAULTS, findMissingCapability, type FaultKind } from './table.ts'
 
@@ -50,7 +50,7 @@ export function* applyFault(
   { kind, params = {} }: FaultRequest,
   targets: readonly string[],
   observer: FaultObserver = timedObserver(cluster, () => undefined),
-): Steps<NonNullable<Outcome>> {
+): Steps<NonNullable<InjectionOutcome>> {
   const missing = findMissingCapability(kind, cluster.capabilities)
   if (missing !== undefined) return { missed: describeLack(missing) }
 
@@ -67,7 +67,7 @@ export function* applyFault(
   return outcome ?? { missed: `it found nothing to act on in the current state of ${target}` }
 }
 
-export function isApplied(outcome: NonNullable<Outcome>): outcome is Effect {
+export function isApplied(outcome: NonNullable<InjectionOutcome>): outcome is Effect {
   return !('missed' in outcome)
 }
 

@@ -1,6 +1,6 @@
 import { boolean, number, oneOf } from '../../src/base/value-schema.ts'
 import type { ClusterNode, ClusterWith, Effect } from './cluster.ts'
-import { defineFault, optional, type Outcome } from './definition.ts'
+import { defineFault, optional, type InjectionOutcome } from './definition.ts'
 import { launch, together, type Steps } from './steps.ts'
 
 const RESTART_SPREAD_MS = 1000
@@ -139,7 +139,7 @@ export function* takeDownTogether(
   { processes }: ClusterWith<'processes'>,
   nodes: readonly ClusterNode[],
   end: (node: string) => Steps<boolean>,
-): Steps<Outcome> {
+): Steps<InjectionOutcome> {
   const ended = new Set<string>()
   yield* together(
     nodes.map(function* ({ name }) {

@@ -1,5 +1,5 @@
 import { coordinatorPartition } from '../../src/base/java-hash.ts'
-import { parseTarget, type Target } from './target.ts'
+import { parseTarget, type ParsedTarget } from './target.ts'
 
 /** A snapshot of a simulated or real cluster, against which targets are resolved. */
 export interface ClusterMetadata {
@@ -46,7 +46,7 @@ export function resolveTarget(
 }
 
 function findNodeId(
-  target: Exclude<Target, { readonly kind: 'name' | 'all' }>,
+  target: Exclude<ParsedTarget, { readonly kind: 'name' | 'all' }>,
   metadata: ClusterMetadata,
 ): number | undefined {
   const { nodes, controller } = metadata
@@ -77,7 +77,7 @@ function findNodeId(
 }
 
 function findReplica(
-  target: Extract<Target, { readonly topic: string }>,
+  target: Extract<ParsedTarget, { readonly topic: string }>,
   { leader, replicas, isr }: PartitionMetadata,
 ): number | undefined {
   if (target.kind === 'leader') return leader

@@ -1,5 +1,5 @@
 /** A parsed fault target. */
-export type Target =
+export type ParsedTarget =
   | { readonly kind: 'name'; readonly name: string }
   | { readonly kind: 'leader'; readonly topic: string; readonly partition: number }
   | {
@@ -33,7 +33,7 @@ const PARTITION = /^(.+)-(\d{1,6})$/
 const INDEX = /^\d{1,6}$/
 
 /** Returns null for an unknown selector or invalid arguments. */
-export function parseTarget(text: string): Target | null {
+export function parseTarget(text: string): ParsedTarget | null {
   if (text === 'controller' || text === 'all') return { kind: text }
   const call = CALL.exec(text)
   if (call === null)
@@ -90,7 +90,7 @@ export function splitTargets(text: string): readonly string[] {
   return text.split(/\s*,\s*(?![^(]*\))/)
 }
 
-function replicaOf(kind: 'follower' | 'replica', args: string): Target | null {
+function replicaOf(kind: 'follower' | 'replica', args: string): ParsedTarget | null {
   const comma = args.lastIndexOf(',')
   const index = args.slice(comma + 1).trim()
   const partition = comma < 0 ? null : partitionOf(args.slice(0, comma))

@@ -1,6 +1,6 @@
 // How a fault with several steps waits for the cluster.
 import { TimeoutError } from '../../src/base/errors.ts'
-import type { Assignment, ClusterWith, FaultCluster, PartitionState } from './cluster.ts'
+import type { ReplicaAssignment, ClusterWith, FaultCluster, FaultPartition } from './cluster.ts'
 import { wait, type Steps } from './steps.ts'
 
 const POLL_MS = 50
@@ -25,9 +25,9 @@ export function awaitHealth(cluster: ClusterWith<'processes'>): Steps {
 /** Waits until the condition holds for each of these partitions. */
 function awaitPartitions(
   cluster: ClusterWith<'admin'>,
-  wanted: readonly Assignment[],
+  wanted: readonly ReplicaAssignment[],
   what: string,
-  isMet: (state: PartitionState, wanted: Assignment) => boolean,
+  isMet: (state: FaultPartition, wanted: ReplicaAssignment) => boolean,
 ): Steps {
   return until(cluster, what, function* () {
     const states = yield* cluster.admin.listPartitions()
@@ -41,7 +41,10 @@ function awaitPartitions(
 }
 
 /** Moves the replicas, and makes the first of each partition its leader. */
-export function* reassign(cluster: ClusterWith<'admin'>, moves: readonly Assignment[]): Steps {
+export function* reassign(
+  cluster: ClusterWith<'admin'>,
+  moves: readonly ReplicaAssignment[],
+): Steps {
   if (moves.length === 0) return
 
   yield* cluster.admin.send({ op: 'reassign', topic: '', moves })

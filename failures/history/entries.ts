@@ -1,6 +1,6 @@
 // The entries of a journal: what an application's requests did, in order.
 import { keyOf, type TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Commit, TransactionEnd } from './facts.ts'
+import type { CommitFact, TransactionEnd } from './facts.ts'
 
 /** The parts of a record that can hold its ID. `ReadRecord` has these fields. */
 export interface RecordContent {
@@ -14,7 +14,7 @@ interface PartitionEntry extends TopicPartition {
 }
 
 /** How far a request got. */
-export interface Outcome {
+export interface RequestOutcome {
   /** Null until the broker has responded; `NONE` for success. */
   error: string | null
   /** When the broker responded. */
@@ -37,7 +37,7 @@ export interface FetchEntry extends PartitionEntry {
   readonly isShare?: boolean
 }
 
-export interface ProduceEntry extends PartitionEntry, Outcome {
+export interface ProduceEntry extends PartitionEntry, RequestOutcome {
   readonly kind: 'produce'
   readonly clientId?: string | null
   readonly broker: number
@@ -48,17 +48,17 @@ export interface ProduceEntry extends PartitionEntry, Outcome {
   baseOffset: number
 }
 
-export interface CommitEntry extends PartitionEntry, Commit, Outcome {
+export interface CommitEntry extends PartitionEntry, CommitFact, RequestOutcome {
   readonly kind: 'commit'
 }
 
-export interface EndTxnEntry extends TransactionEnd, Outcome {
+export interface EndTxnEntry extends TransactionEnd, RequestOutcome {
   readonly kind: 'end-txn'
   readonly atMs: number
 }
 
 /** A leader election or a truncation. */
-export interface LogEntry extends PartitionEntry {
+export interface PartitionLogEntry extends PartitionEntry {
   readonly kind: 'log'
   /** For an election, the new leader, or -1. */
   readonly leader?: number
@@ -162,7 +162,7 @@ export type JournalEntry =
   | UnsupportedEntry
   | ResetEntry
   | LastRequestEntry
-  | LogEntry
+  | PartitionLogEntry
   | DestructionEntry
   | MoveEntry
 

@@ -3,17 +3,17 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 
 /** Whose request it is. An ID is null if the request has none. */
-export interface Sender {
+export interface RequestSender {
   readonly group: string | null
   /** Empty until the coordinator has assigned an ID. */
   readonly memberId: string | null
   readonly transactionalId: string | null
 }
 
-export type Fetcher = 'consumer' | 'follower' | 'quorum'
+export type FetcherKind = 'consumer' | 'follower' | 'quorum'
 
 /** A request's facts, and all that is needed to interpret its response. */
-export interface InterpretedRequest extends Sender {
+export interface InterpretedRequest extends RequestSender {
   readonly api: string
   readonly topics: readonly {
     readonly name: string
@@ -21,7 +21,7 @@ export interface InterpretedRequest extends Sender {
     readonly partitions: readonly number[]
   }[]
   /** Null unless it asks for records. */
-  readonly fetcher: Fetcher | null
+  readonly fetcher: FetcherKind | null
   /** A share group's isolation level is a group config, which is taken to be read_committed. */
   readonly isReadCommitted: boolean
   readonly facts: readonly RequestFact[]
@@ -79,7 +79,7 @@ export interface Fetching extends TopicPartition {
   readonly isReadCommitted: boolean
 }
 
-export interface Commit extends TopicPartition {
+export interface CommitFact extends TopicPartition {
   readonly group: string
   /** The offset that follows the committed records. */
   readonly offset: number
@@ -122,7 +122,7 @@ export type RequestFact =
   /** An incremental Fetch also asks for the rest of its session, except these `topic-partition`s. */
   | { readonly kind: 'continuing'; readonly forgotten: readonly string[] }
   | Heartbeat
-  | (Commit & { readonly kind: 'committing' })
+  | (CommitFact & { readonly kind: 'committing' })
   | (TransactionEnd & { readonly kind: 'ending-transaction' })
   | (Join & { readonly kind: 'joining' })
   | (Member & { readonly kind: 'leaving'; readonly reason: string | null })
@@ -144,13 +144,13 @@ interface Result {
 }
 
 /** `retried` is a batch that the leader already had. Its response looks like that of a new one. */
-export interface Written extends TopicPartition, Result {
+export interface WrittenBatch extends TopicPartition, Result {
   readonly kind: 'written' | 'retried'
   readonly offset: number
   readonly records: number
 }
 
-export interface Rejected extends Result, Pick<Sender, 'group'> {
+export interface Rejected extends Result, Pick<RequestSender, 'group'> {
   readonly kind: 'rejected'
   readonly error: string
   /** Empty, and null, for an error that belongs to no topic or partition. */
@@ -173,7 +173,7 @@ export interface Fetched extends TopicPartition, WithRecords {
 }
 
 /** What a response tells a consumer about its position. */
-export interface Located extends TopicPartition, Pick<Sender, 'group'> {
+export interface Located extends TopicPartition, Pick<RequestSender, 'group'> {
   readonly kind: 'located'
   readonly subject: 'committed' | 'earliest' | 'latest'
   /** -1 if there is no committed offset, or the position is out of range. */
@@ -181,12 +181,12 @@ export interface Located extends TopicPartition, Pick<Sender, 'group'> {
 }
 
 export type ResponseFact =
-  | Written
+  | WrittenBatch
   | Rejected
   | Fetched
   | Located
   | Heartbeat
-  | (Commit & Result & { readonly kind: 'committed' })
+  | (CommitFact & Result & { readonly kind: 'committed' })
   | (TransactionEnd & Result & { readonly kind: 'ended-transaction' })
   | (Join & { readonly kind: 'joined' })
   /** A partition is formatted as `topic-partition`. */

@@ -8,17 +8,17 @@ export {
   type Rejected,
   type RequestFact,
   type ResponseFact,
-  type Sender,
+  type RequestSender,
   type Sent,
   type SentBatch,
 } from './facts.ts'
 export { interpretAppend, interpretEvent } from './interpreter/nodes.ts'
-export { canName, idsOf, type Subject } from './interpreter/request-subjects.ts'
+export { canName, idsOf, type RequestSubject } from './interpreter/request-subjects.ts'
 export { interpretRequest } from './interpreter/requests.ts'
 export { interpretResponse } from './interpreter/responses.ts'
 export type { LoggedRead } from './logs/consumer-log.ts'
 export type { Outage } from './logs/outage-log.ts'
-export { connectionKey, type Assignment, type Position } from './logs/position-log.ts'
+export { connectionKey, type KnownAssignment, type Position } from './logs/position-log.ts'
 export {
   BATCHES_WITH_CONTENT,
   MAX_BATCHES,
@@ -45,7 +45,7 @@ export {
   readBatches,
   readSegmentBackwards,
   recordsOf,
-  type Batch,
+  type ParsedBatch,
   type BatchRecord,
   type ReadSegment,
 } from './records/batches.ts'

@@ -7,17 +7,17 @@ import {
 } from '../../src/client/index.ts'
 import { MetadataUpdater } from '../../src/client/network/metadata-updater.ts'
 import { EndOffsetPoller } from './end-offset-poller.ts'
-import type { OffsetStore } from './offset-store.ts'
+import type { OffsetWindow } from './offset-store.ts'
 import { OFFSETS_TOPIC, OffsetsReader, readerProperties } from './offsets-reader.ts'
-import type { Settings } from './settings.ts'
+import type { MonitorSettings } from './settings.ts'
 
 /** Keeps the store up to date with the cluster's topics, end offsets and commits. */
 export class Collector {
   readonly cluster: Cluster
   readonly unknownProperties: readonly UnknownName[]
   readonly #properties: Properties
-  readonly #settings: Settings
-  readonly #store: OffsetStore
+  readonly #settings: MonitorSettings
+  readonly #store: OffsetWindow
   readonly #rejection = Promise.withResolvers<Error>()
   #hasMetadata = false
   readonly #updater: MetadataUpdater
@@ -28,7 +28,12 @@ export class Collector {
   #hasEndOffsets = false
 
   /** Throws `ConfigError` if a client config is invalid. */
-  constructor(properties: Properties, ports: ClientPorts, settings: Settings, store: OffsetStore) {
+  constructor(
+    properties: Properties,
+    ports: ClientPorts,
+    settings: MonitorSettings,
+    store: OffsetWindow,
+  ) {
     this.#properties = readerProperties({ 'client.id': 'kafkette-lag-monitor', ...properties })
     const { config, unknownNames } = parseClientConfig('consumer', this.#properties)
     this.unknownProperties = unknownNames

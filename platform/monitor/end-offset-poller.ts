@@ -7,7 +7,7 @@ import {
   listOffsetsApi,
   type ListOffsetsResponse,
 } from '../../src/wire/messages/02-list-offsets.ts'
-import type { OffsetStore } from './offset-store.ts'
+import type { OffsetWindow } from './offset-store.ts'
 
 const CONSUMER_REPLICA_ID = -1
 
@@ -22,11 +22,11 @@ interface LedPartition extends TopicPartition {
  */
 export class EndOffsetPoller {
   readonly #cluster: Cluster
-  readonly #store: OffsetStore
+  readonly #store: OffsetWindow
   readonly #onResponse: () => void
   readonly #busy = new Set<BrokerId>()
 
-  constructor(cluster: Cluster, store: OffsetStore, onResponse: () => void) {
+  constructor(cluster: Cluster, store: OffsetWindow, onResponse: () => void) {
     this.#cluster = cluster
     this.#store = store
     this.#onResponse = onResponse

@@ -1,9 +1,9 @@
 // Burrow's consumer lag evaluation rules. Field names are those of Burrow's JSON.
 import type { Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Settings } from './settings.ts'
+import type { MonitorSettings } from './settings.ts'
 
-export interface Commit {
+export interface MonitoredCommit {
   readonly offset: Offset
   /** The coordinator's time of the commit. */
   readonly timestamp: TimestampMs
@@ -15,20 +15,20 @@ export interface Commit {
 
 /** The recent history of one group on one partition. Both lists start with the oldest entry. */
 export interface PartitionWindow extends TopicPartition {
-  readonly commits: readonly Commit[]
+  readonly commits: readonly MonitoredCommit[]
   readonly endOffsets: readonly Offset[]
   /** The host of the member that is assigned the partition, or ''. */
   readonly owner: string
   readonly clientId: string
 }
 
-export interface PartitionStatus extends TopicPartition {
+export interface PartitionLagStatus extends TopicPartition {
   readonly owner: string
   readonly client_id: string
   readonly status: 'OK' | 'WARN' | 'STOP' | 'STALL' | 'REWIND'
   /** The oldest and newest commit in the window, or null if there is none. */
-  readonly start: Commit | null
-  readonly end: Commit | null
+  readonly start: MonitoredCommit | null
+  readonly end: MonitoredCommit | null
   readonly current_lag: number
   /** The fraction of the window that is filled. */
   readonly complete: number
@@ -41,10 +41,10 @@ export interface GroupStatus {
   readonly status: 'OK' | 'WARN' | 'ERR'
   /** The fraction of the partitions whose window is full. */
   readonly complete: number
-  readonly partitions: readonly PartitionStatus[]
+  readonly partitions: readonly PartitionLagStatus[]
   readonly partition_count: number
   /** The first partition with the largest current lag. */
-  readonly maxlag: PartitionStatus | null
+  readonly maxlag: PartitionLagStatus | null
   readonly totallag: number
 }
 
@@ -52,11 +52,11 @@ export function evaluateGroup(
   group: string,
   windows: readonly PartitionWindow[],
   nowMs: TimestampMs,
-  settings: Settings,
+  settings: MonitorSettings,
 ): GroupStatus {
   const partitions = windows.map((window) => evaluatePartition(window, nowMs, settings))
   let status: GroupStatus['status'] = 'OK'
-  let maxlag: PartitionStatus | null = null
+  let maxlag: PartitionLagStatus | null = null
   let totallag = 0
   let completeCount = 0
   for (const each of partitions) {
@@ -85,8 +85,8 @@ export function currentLagOf({ commits, endOffsets }: PartitionWindow): number {
 function evaluatePartition(
   window: PartitionWindow,
   nowMs: TimestampMs,
-  { intervals, allowedLag, minimumComplete }: Settings,
-): PartitionStatus {
+  { intervals, allowedLag, minimumComplete }: MonitorSettings,
+): PartitionLagStatus {
   const { topic, partition, commits } = window
   const currentLag = currentLagOf(window)
   const complete = commits.length / intervals
@@ -109,7 +109,7 @@ function classifyLagging(
   window: PartitionWindow,
   nowMs: TimestampMs,
   allowedLag: number,
-): PartitionStatus['status'] {
+): PartitionLagStatus['status'] {
   const offsets = window.commits.map(({ offset }) => offset)
   const lags = window.commits.map(({ lag }) => lag).filter((lag) => lag !== null)
   if (hasStopped(window, nowMs)) return 'STOP'

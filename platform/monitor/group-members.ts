@@ -1,12 +1,12 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 
-export interface Member {
+export interface MonitoredMember {
   readonly clientHost: string
   readonly clientId: string
 }
 
-export interface ClassicMember extends Member {
+export interface ClassicMember extends MonitoredMember {
   readonly partitions: readonly TopicPartition[]
 }
 
@@ -27,11 +27,11 @@ export interface ActiveTasks {
 export class GroupMembers {
   classic: readonly ClassicMember[] = []
   /** KIP-848 stores a member's metadata and assignment in separate records, by member ID. */
-  readonly metadata = new Map<string, Member>()
+  readonly metadata = new Map<string, MonitoredMember>()
   readonly assignments = new Map<string, readonly TopicAssignment[]>()
   /** A streams group (KIP-1071) assigns tasks, whose input topics are listed by subtopology ID. */
   readonly streams = {
-    metadata: new Map<string, Member>(),
+    metadata: new Map<string, MonitoredMember>(),
     tasks: new Map<string, readonly ActiveTasks[]>(),
     inputs: new Map<string, readonly string[]>(),
   }
@@ -42,8 +42,8 @@ export class GroupMembers {
   }
 
   /** Returns the owner of each assigned partition, keyed by `topic-partition`. */
-  owners(topicNames: ReadonlyMap<Uuid, string>): ReadonlyMap<string, Member> {
-    const owners = new Map<string, Member>()
+  owners(topicNames: ReadonlyMap<Uuid, string>): ReadonlyMap<string, MonitoredMember> {
+    const owners = new Map<string, MonitoredMember>()
     for (const member of this.classic) {
       for (const { topic, partition } of member.partitions) {
         owners.set(topicPartitionKey(topic, partition), member)

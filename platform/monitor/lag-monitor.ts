@@ -3,23 +3,23 @@ import type { ClientPorts, Properties } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { Collector } from './collector.ts'
 import { evaluateGroup, type GroupStatus } from './evaluator.ts'
-import { OffsetStore } from './offset-store.ts'
-import { resolveSettings, type LagMonitorOptions, type Settings } from './settings.ts'
+import { OffsetWindow } from './offset-store.ts'
+import { resolveSettings, type LagMonitorOptions, type MonitorSettings } from './settings.ts'
 
 /**
  * Evaluates the consumer groups of any Kafka cluster with Burrow's rules. It only reads, and keeps
  * retrying while brokers are unavailable. Problems are reported to `ports.events`.
  */
 export class LagMonitor {
-  readonly settings: Settings
-  readonly store: OffsetStore
+  readonly settings: MonitorSettings
+  readonly store: OffsetWindow
   readonly #clock: Clock
   readonly #collector: Collector
 
   /** `clientProperties` are consumer configs. Throws `ConfigError` for invalid input. */
   constructor(clientProperties: Properties, ports: ClientPorts, options: LagMonitorOptions = {}) {
     this.settings = resolveSettings(options)
-    this.store = new OffsetStore(this.settings, ports.clock)
+    this.store = new OffsetWindow(this.settings, ports.clock)
     this.#clock = ports.clock
     this.#collector = new Collector(clientProperties, ports, this.settings, this.store)
   }

@@ -6,9 +6,9 @@ import { compileRe2, type Re2Pattern } from '../../src/base/patterns/re2.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import type { Commit, PartitionWindow } from './evaluator.ts'
+import type { MonitoredCommit, PartitionWindow } from './evaluator.ts'
 import { GroupMembers } from './group-members.ts'
-import type { Settings } from './settings.ts'
+import type { MonitorSettings } from './settings.ts'
 
 // Estimates of the heap that a group, a partition's window and a commit take.
 const GROUP_BYTES = 1024
@@ -45,7 +45,7 @@ interface Topic {
 interface Group {
   readonly offsetsPartition: number
   /** The recent commits by topic and partition. No map or list is empty. */
-  readonly commits: Map<string, Map<number, Commit[]>>
+  readonly commits: Map<string, Map<number, MonitoredCommit[]>>
   readonly members: GroupMembers
   lastCommitMs: TimestampMs
 }
@@ -55,12 +55,12 @@ interface Group {
  * that is not in the topic list are hidden rather than dropped, because the list may be stale. If
  * the topic was deleted, the coordinator's tombstones remove them.
  */
-export class OffsetStore {
+export class OffsetWindow {
   /** The partitions of `__consumer_offsets` being backfilled. Their groups are hidden. */
   readonly loading = new Set<number>()
   /** Set by a commit for an unlisted partition, and cleared by `setTopics`. */
   isTopicListStale = false
-  readonly #settings: Settings
+  readonly #settings: MonitorSettings
   readonly #clock: Pick<Clock, 'wallMs'>
   readonly #isMonitored: (group: string) => boolean
   readonly #groups = new Map<string, Group>()
@@ -70,7 +70,7 @@ export class OffsetStore {
   #stateBytes = 0
 
   /** Throws `ConfigError` if the group allowlist or denylist is invalid. */
-  constructor(settings: Settings, clock: Pick<Clock, 'wallMs'>) {
+  constructor(settings: MonitorSettings, clock: Pick<Clock, 'wallMs'>) {
     this.#settings = settings
     this.#clock = clock
     this.#isMonitored = createGroupFilter(settings)
@@ -103,7 +103,7 @@ export class OffsetStore {
     const endOffsets = this.#topics.get(topic)?.endOffsets[partition]
     this.isTopicListStale ||= endOffsets === undefined
     const end = commit.isBackfill ? undefined : endOffsets?.at(-1)
-    const partitions = group.commits.get(topic) ?? new Map<number, Commit[]>()
+    const partitions = group.commits.get(topic) ?? new Map<number, MonitoredCommit[]>()
     const window = partitions.get(partition) ?? []
     if (window.length < this.#settings.intervals)
       this.#charge(COMMIT_BYTES + (window.length === 0 ? WINDOW_BYTES : 0))
@@ -232,7 +232,7 @@ export class OffsetStore {
 }
 
 /** Returns a test for whether a group is monitored. Throws `ConfigError` for an invalid pattern. */
-function createGroupFilter(settings: Settings): (group: string) => boolean {
+function createGroupFilter(settings: MonitorSettings): (group: string) => boolean {
   const allowed = compile('allowlist', settings.groupAllowlist)
   const denied = compile('denylist', settings.groupDenylist)
   return cacheByName((group) => allowed?.test(group) !== false && denied?.test(group) !== true)

@@ -3,7 +3,7 @@ import type { Offset } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { Consumer, type Cluster, type Properties } from '../../src/client/index.ts'
 import type { TopicMetadata } from '../../src/client/network/metadata.ts'
-import type { OffsetStore } from './offset-store.ts'
+import type { OffsetWindow } from './offset-store.ts'
 import { applyRecord } from './offsets-records.ts'
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
@@ -33,7 +33,7 @@ export function readerProperties(properties: Properties): Properties {
 export class OffsetsReader {
   readonly #topic: TopicMetadata
   readonly #cluster: Cluster
-  readonly #store: OffsetStore
+  readonly #store: OffsetWindow
   readonly #consumer: Consumer
   readonly #onFatal: (error: Error) => void
   /** The end offset of each partition when it was assigned. Earlier records are backfill. */
@@ -46,7 +46,7 @@ export class OffsetsReader {
     topic: TopicMetadata,
     properties: Properties,
     cluster: Cluster,
-    store: OffsetStore,
+    store: OffsetWindow,
     onFatal: (error: Error) => void,
   ) {
     this.#onFatal = onFatal

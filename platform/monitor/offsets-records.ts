@@ -27,7 +27,7 @@ import {
   streamsGroupTopologyValue as topologyValue,
 } from '../../src/wire/records/group-coordinator.ts'
 import type { ClassicMember } from './group-members.ts'
-import type { OffsetStore } from './offset-store.ts'
+import type { OffsetWindow } from './offset-store.ts'
 
 /** Long.MAX_VALUE is decoded as Infinity, which JSON cannot represent. */
 const MAX_OFFSET = 2 ** 63
@@ -35,7 +35,7 @@ const MAX_OFFSET = 2 ** 63
 type OffsetsRecord = Pick<ConsumerRecord, 'partition' | 'key' | 'value'>
 
 /** Skips a record that is malformed or has an unknown type or version. */
-export function applyRecord(store: OffsetStore, record: OffsetsRecord, isBackfill: boolean): void {
+export function applyRecord(store: OffsetWindow, record: OffsetsRecord, isBackfill: boolean): void {
   const { key } = record
   if (key === null) return
   try {
@@ -62,7 +62,7 @@ export function applyRecord(store: OffsetStore, record: OffsetsRecord, isBackfil
 }
 
 function applyCommit(
-  store: OffsetStore,
+  store: OffsetWindow,
   key: Buffer,
   { partition: offsetsPartition, value }: OffsetsRecord,
   isBackfill: boolean,
@@ -80,7 +80,7 @@ function applyCommit(
   )
 }
 
-function applyClassicGroup(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+function applyClassicGroup(store: OffsetWindow, key: Buffer, record: OffsetsRecord): void {
   const { group } = decodeCoordinatorKey(groupMetadataKey, key)
   const members = store.membersOf({ group, offsetsPartition: record.partition })
   if (members === null) return
@@ -100,7 +100,7 @@ function decodeClassicMembers(value: Buffer): readonly ClassicMember[] {
   }))
 }
 
-function applyMember(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+function applyMember(store: OffsetWindow, key: Buffer, record: OffsetsRecord): void {
   const { groupId, memberId } = decodeCoordinatorKey(memberKey, key)
   const members = store.membersOf({ group: groupId, offsetsPartition: record.partition })
   const member = record.value && decodeCoordinatorValue(memberValue, record.value)
@@ -108,7 +108,7 @@ function applyMember(store: OffsetStore, key: Buffer, record: OffsetsRecord): vo
   else members?.metadata.set(memberId, { clientHost: member.clientHost, clientId: member.clientId })
 }
 
-function applyAssignment(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+function applyAssignment(store: OffsetWindow, key: Buffer, record: OffsetsRecord): void {
   const { groupId, memberId } = decodeCoordinatorKey(assignmentKey, key)
   const members = store.membersOf({ group: groupId, offsetsPartition: record.partition })
   if (record.value === null) members?.assignments.delete(memberId)
@@ -119,7 +119,7 @@ function applyAssignment(store: OffsetStore, key: Buffer, record: OffsetsRecord)
   }
 }
 
-function applyStreamsMember(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+function applyStreamsMember(store: OffsetWindow, key: Buffer, record: OffsetsRecord): void {
   const { groupId, memberId } = decodeCoordinatorKey(threadKey, key)
   const streams = store.membersOf({ group: groupId, offsetsPartition: record.partition })?.streams
   const member = record.value && decodeCoordinatorValue(threadValue, record.value)
@@ -127,7 +127,7 @@ function applyStreamsMember(store: OffsetStore, key: Buffer, record: OffsetsReco
   else streams?.metadata.set(memberId, { clientHost: member.clientHost, clientId: member.clientId })
 }
 
-function applyTasks(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+function applyTasks(store: OffsetWindow, key: Buffer, record: OffsetsRecord): void {
   const { groupId, memberId } = decodeCoordinatorKey(tasksKey, key)
   const streams = store.membersOf({ group: groupId, offsetsPartition: record.partition })?.streams
   const tasks = record.value && decodeCoordinatorValue(tasksValue, record.value)
@@ -135,7 +135,7 @@ function applyTasks(store: OffsetStore, key: Buffer, record: OffsetsRecord): voi
   else streams?.tasks.set(memberId, [...tasks.activeTasks, ...tasks.activeTasksPendingRevocation])
 }
 
-function applyTopology(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+function applyTopology(store: OffsetWindow, key: Buffer, record: OffsetsRecord): void {
   const { groupId } = decodeCoordinatorKey(topologyKey, key)
   const streams = store.membersOf({ group: groupId, offsetsPartition: record.partition })?.streams
   streams?.inputs.clear()

@@ -26,11 +26,11 @@ export interface LagMonitorOptions {
   readonly maxStateBytes?: number
 }
 
-export type Settings = Required<LagMonitorOptions>
+export type MonitorSettings = Required<LagMonitorOptions>
 
 export const MAX_INTERVALS = 1000
 
-export const DEFAULT_SETTINGS: Settings = {
+export const DEFAULT_SETTINGS: MonitorSettings = {
   clusterName: 'local',
   offsetRefreshMs: 10_000,
   topicRefreshMs: 60_000,
@@ -55,11 +55,11 @@ const RANGES = [
 ] as const
 
 /** Applies the defaults. Throws `ConfigError` for an unknown or invalid option. */
-export function resolveSettings(options: LagMonitorOptions): Settings {
+export function resolveSettings(options: LagMonitorOptions): MonitorSettings {
   const given = Object.entries(options).filter(([, value]) => value !== undefined)
   const [unknown] = given.find(([name]) => !Object.hasOwn(DEFAULT_SETTINGS, name)) ?? []
   if (unknown !== undefined) throw new ConfigError(`Unknown lag monitor option "${unknown}"`)
-  const settings: Settings = { ...DEFAULT_SETTINGS, ...Object.fromEntries(given) }
+  const settings: MonitorSettings = { ...DEFAULT_SETTINGS, ...Object.fromEntries(given) }
   for (const [name, min, max] of RANGES) {
     if (settings[name] >= min && settings[name] <= max) continue
     const range = max === Infinity ? `at least ${min}` : `${min} to ${max}`

@@ -34,7 +34,7 @@ interface Assignment {
   readonly master_identity: Identity | null
 }
 
-export interface Leader {
+export interface RegistryLeader {
   readonly url: string
   readonly isSelf: boolean
 }
@@ -50,7 +50,7 @@ export interface ElectionOptions {
 
 export interface ElectionListener {
   /** The leader is null if no member is eligible. */
-  onElected(leader: Leader | null): void
+  onElected(leader: RegistryLeader | null): void
   onRebalance(): void
   /** The member keeps trying to join. */
   onProblem(message: string): void

@@ -12,7 +12,7 @@ import { COMPATIBILITY_LEVELS } from './service/subject-settings.ts'
 import type { StoreOptions } from './store/schema-store.ts'
 import { checkUnknownSetting, findUnusedSecurity } from './security-checks.ts'
 
-export interface Listener {
+export interface RegistryListener {
   readonly scheme: 'http' | 'https'
   readonly host: string
   /** 0 selects a free port. */
@@ -22,7 +22,7 @@ export interface Listener {
 export interface RegistryConfig {
   readonly properties: Properties
   /** The first one is advertised to the other instances. */
-  readonly listeners: readonly [Listener, ...Listener[]]
+  readonly listeners: readonly [RegistryListener, ...RegistryListener[]]
   readonly hostName: string
   readonly store: StoreOptions
   /** Null for an instance that is known to be the only one. */
@@ -199,7 +199,7 @@ function listenersOf(config: Config): RegistryConfig['listeners'] {
   throw new ConfigError(`inter.instance.protocol is "${protocol}", but no listener has that scheme`)
 }
 
-function parseListener(text: string): Listener {
+function parseListener(text: string): RegistryListener {
   const [, scheme, ipv6, name, port] = LISTENER.exec(text) ?? []
   if (scheme === undefined || Number(port) > 65_535) {
     throw new ConfigError(`listeners has "${text}"; expected http://host:port or https://host:port`)

@@ -4,7 +4,7 @@ import type { ClientPorts } from '../../src/client/index.ts'
 import { within } from '../../src/client/topic-log/deadline.ts'
 import { LogWriter } from '../../src/real/log-writer.ts'
 import { RegistryError } from './client/registry-types.ts'
-import { LeaderElection, urlOf, type Identity, type Leader } from './leader-election.ts'
+import { LeaderElection, urlOf, type Identity, type RegistryLeader } from './leader-election.ts'
 import type { RegistryConfig } from './registry-config.ts'
 import { Registration } from './service/registration.ts'
 import type { RegistryState } from './store/registry-state.ts'
@@ -23,7 +23,7 @@ export class RegistryNode {
   readonly log: RegistryLog
   readonly #ports: ClientPorts
   #election: LeaderElection | null = null
-  #leader: Leader | null = null
+  #leader: RegistryLeader | null = null
   /** Pending during a rebalance, and while a new leader catches up. */
   #elected = Promise.withResolvers<void>()
   #isElected = false
@@ -75,7 +75,7 @@ export class RegistryNode {
   }
 
   /** Waits for an election in progress. Throws `RegistryError` 50004 if there is no leader. */
-  async leader(): Promise<Leader> {
+  async leader(): Promise<RegistryLeader> {
     if (!this.#isElected) {
       const { clock } = this.#ports
       const { timeoutMs } = this.config.store
@@ -108,7 +108,7 @@ export class RegistryNode {
   }
 
   /** A new leader first reads the writes of its predecessor. */
-  async #onElected(leader: Leader | null): Promise<void> {
+  async #onElected(leader: RegistryLeader | null): Promise<void> {
     const round = this.#round
     let isBehind = leader?.isSelf === true
     while (isBehind && round === this.#round) {
@@ -125,7 +125,7 @@ export class RegistryNode {
     else this.log('info', `The leader is ${leader.isSelf ? 'this instance' : leader.url}`)
   }
 
-  #setLeader(leader: Leader | null): void {
+  #setLeader(leader: RegistryLeader | null): void {
     this.#leader = leader
     this.#isElected = true
     this.#elected.resolve()

@@ -7,6 +7,6 @@ export { planResult, verdictLine, type SeedResult } from './lib/plan-report-text
 export { runPlanScenario, type RunChoice } from './lib/plan-run.ts'
 export { runProgram, runProgramControls } from './lib/program-run.ts'
 export { releasedName } from './lib/released-names.ts'
-export { runOptions, type RunFlags, type RunOptions } from './lib/run-options.ts'
-export type { CatalogueEntry, PlanScenario, Program } from './lib/scenario.ts'
+export { runOptions, type RunFlags, type CatalogueRunOptions } from './lib/run-options.ts'
+export type { CatalogueEntry, PlanScenario, ProgramScenario } from './lib/scenario.ts'
 export { withInvariantCodes } from '../simulator/invariants.ts'

@@ -1,8 +1,8 @@
 import { describeCheck } from '../../dashboard/frames/describe-check.ts'
 import { stripVTControlCharacters } from 'node:util'
-import type { Outcome } from '../../dashboard/model/index.ts'
+import type { RecordedOutcome } from '../../dashboard/model/index.ts'
 import { present } from '../../src/base/assert.ts'
-import type { Observation } from './verdict/baseline-model.ts'
+import type { BaselineObservation } from './verdict/baseline-model.ts'
 import { distinctClients } from './history/clients.ts'
 import { listOmittedKinds, listOmittedMaintenance } from './faults/production-faults.ts'
 import { reportOf, type FaultRecord } from './history/fault-record.ts'
@@ -12,7 +12,7 @@ import { reportReleases } from './scenario-release.ts'
 import { createRedactor, redactFindings } from './scenario-secrets.ts'
 import type { Scenario } from './scenario.ts'
 import { coverageOf } from './verdict/coverage.ts'
-import { combine, type Judgement } from './verdict/judge.ts'
+import { combine, type RunJudgement } from './verdict/judge.ts'
 import type { Rules } from './verdict/rules.ts'
 import type { Skips } from './verdict/skipped-inputs.ts'
 import { checkOf } from './verdict/tally.ts'
@@ -22,7 +22,7 @@ export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
 
 /** What one run without faults has shown. */
 export interface Learned {
-  readonly observations: readonly Observation[]
+  readonly observations: readonly BaselineObservation[]
   /** How long outputs kept arriving after the input had been committed. */
   readonly latencyMs: number
   /** Whether the application used no file, server or port that two runs would share. */
@@ -31,7 +31,7 @@ export interface Learned {
 
 /** The result on one cluster. */
 export interface RunResult {
-  readonly judgement: Judgement
+  readonly judgement: RunJudgement
   readonly rules: Rules
   readonly faults: readonly FaultRecord[]
   /** When the test ended, and when its cleanup did. */
@@ -121,7 +121,7 @@ function mergeUse(all: readonly ObservedUse[]): ObservedUse {
 }
 
 /** The verdict and the explanation of a run, for its replay. `endMs` is when the test ended. */
-export function outcomeOf(run: RunOutcome, endMs: number): Outcome {
+export function outcomeOf(run: RunOutcome, endMs: number): RecordedOutcome {
   const { verdict, error, violation, checks } = run
   const remedies = violation?.remedy ? [`Remedy: ${violation.remedy}`] : []
   const brokers = run.releases ? [`Brokers: Kafka ${run.releases.join(', ')}`] : []

@@ -6,16 +6,16 @@ import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../src/b
 import type { Redactor } from '../../src/base/redaction.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Learned, RunResult } from './app-outcome.ts'
-import { AppSession, rulesOf, type Flow } from './app-session.ts'
+import { AppSession, rulesOf, type InputFlow } from './app-session.ts'
 import { AppFailure, withOutput } from './app/application.ts'
 import { watchExternalState } from './app/external-state.ts'
 import type { SecurityEnvironment } from './app/security-env.ts'
-import type { Baseline } from './baseline.ts'
+import type { LearnedBaseline } from './baseline.ts'
 import { runCustomCheck } from './custom-check.ts'
 import { RunEnvironment } from './environment.ts'
 import { runSetupCommand, type HookContext } from './external/hook-command.ts'
 import { clientRackOf, type UpgradeStart } from './faults/maintenance-cluster.ts'
-import { Schedule } from './faults/schedule.ts'
+import { FaultScheduler } from './faults/schedule.ts'
 import { checkFigures } from './figures.ts'
 import { formatMs } from './format-ms.ts'
 import { needsOf } from './faults/fault-table.ts'
@@ -50,7 +50,7 @@ export interface AppRunOptions {
   readonly earlierIds: readonly number[]
   readonly faults: readonly NumberedFault[]
   /** `learning` makes this a baseline run. */
-  readonly baseline?: Baseline | 'learning'
+  readonly baseline?: LearnedBaseline | 'learning'
   /** By default, the records are generated for as long as faults remain. */
   readonly plan?: Partial<InputPlan>
   readonly upgradeStart?: UpgradeStart
@@ -72,7 +72,7 @@ export interface DrivenRun {
   readonly environment: RunEnvironment
   readonly traffic: Traffic
   readonly session: AppSession
-  readonly flow: Flow
+  readonly flow: InputFlow
 }
 
 /** Runs one schedule on a new cluster. Rejects only if `signal` is aborted. */
@@ -226,7 +226,7 @@ class AppRun {
     if (drive !== undefined && flow !== null) return this.#drive(drive, session, flow)
 
     const { app, workers, outputs, progress, feed } = session
-    const schedule = new Schedule({
+    const schedule = new FaultScheduler({
       ...common,
       ...{ app, workers, outputs, progress, feed },
       source: flow?.source ?? null,
@@ -244,7 +244,7 @@ class AppRun {
   async #drive(
     drive: NonNullable<AppRunOptions['drive']>,
     session: AppSession,
-    flow: Flow,
+    flow: InputFlow,
   ): Promise<void> {
     await this.#warmUp(session, flow)
     this.#history.enter('injecting')
@@ -258,7 +258,7 @@ class AppRun {
 
   async #learn(
     { app, workload, outputs }: AppSession,
-    flow: Flow,
+    flow: InputFlow,
     { env }: HookContext,
   ): Promise<void> {
     await workload?.awaitAccepted(1)
@@ -282,7 +282,7 @@ class AppRun {
   }
 
   /** The faults must find a steady state, whose requests also show the application's habits. */
-  async #warmUp({ app, workload }: AppSession, flow: Flow | null): Promise<boolean> {
+  async #warmUp({ app, workload }: AppSession, flow: InputFlow | null): Promise<boolean> {
     const { baseline, faults } = this.#options
     const isReplay = typeof baseline === 'object' && baseline.replay !== null
 
@@ -297,7 +297,7 @@ class AppRun {
     return checkStep(flow, true)
   }
 
-  async #conclude({ app, rules, tables }: AppSession, flow: Flow | null): Promise<void> {
+  async #conclude({ app, rules, tables }: AppSession, flow: InputFlow | null): Promise<void> {
     const { scenario } = this.#options
     const history = this.#history
     const checks = expectationsOf(scenario).filter((each) => 'check' in each)
@@ -474,7 +474,7 @@ class AppRun {
 }
 
 /** Resolves with whether the run should continue after a step. */
-async function checkStep({ catchUp, completion }: Flow, hasKind: boolean): Promise<boolean> {
+async function checkStep({ catchUp, completion }: InputFlow, hasKind: boolean): Promise<boolean> {
   const stall = hasKind ? await catchUp.wait() : catchUp.stall
   if (stall !== null) return completion.giveUp(stall.quietMs, stall.silent)
 

@@ -2,7 +2,7 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import { withOutput, type Application, type ApplicationOptions } from './app/application.ts'
 import { Supervisor } from './app/supervisor.ts'
-import type { Baseline } from './baseline.ts'
+import type { LearnedBaseline } from './baseline.ts'
 import { ConnectorApp } from './connect/connector-app.ts'
 import { Workers } from './connect/workers.ts'
 import type { HookContext } from './external/hook-command.ts'
@@ -27,8 +27,8 @@ import type { BaselineWatchOptions } from './watch/baseline-watch.ts'
 import { CatchUp } from './watch/catch-up.ts'
 import { Completion } from './watch/completion.ts'
 import { Outputs } from './watch/outputs.ts'
-import { Progress } from './watch/progress.ts'
-import { Reader } from './watch/reader.ts'
+import { ApplicationProgress } from './watch/progress.ts'
+import { OutputReader } from './watch/reader.ts'
 import type { Traffic } from './watch/traffic.ts'
 import { openWorkload } from './external/workload.ts'
 import type { InputCluster } from './input/input-cluster.ts'
@@ -49,13 +49,13 @@ export interface SessionOptions extends Omit<ApplicationOptions, 'log'> {
   readonly traffic: Traffic
   readonly plan: InputPlan
   /** `learning` in a baseline run. */
-  readonly baseline: Baseline | 'learning' | null
+  readonly baseline: LearnedBaseline | 'learning' | null
   readonly earlierIds: readonly number[]
   readonly log: (text: string, step: ScenarioStep) => void
 }
 
 /** What exists only if the scenario has an input or a workload. */
-export type Flow = BaselineWatchOptions & {
+export type InputFlow = BaselineWatchOptions & {
   readonly catchUp: CatchUp
   readonly completion: Completion
 }
@@ -84,7 +84,7 @@ export class AppSession {
   readonly app: Application
   readonly workers: Workers
   readonly outputs: Outputs
-  readonly progress: Progress
+  readonly progress: ApplicationProgress
   readonly rules: Rules
   feed: InputFeed | null = null
   workload: WorkloadFeed | null = null
@@ -97,7 +97,7 @@ export class AppSession {
     const { scenario, environment, clock, history, traffic, plan, log } = options
     this.#options = options
     this.outputs = new Outputs(options)
-    this.progress = new Progress(traffic, this.outputs)
+    this.progress = new ApplicationProgress(traffic, this.outputs)
 
     const connectors = connectorAppOf(scenario)
     const appOptions = { ...options, log: (text: string) => log(text, { kind: 'app-exited' }) }
@@ -122,7 +122,7 @@ export class AppSession {
   }
 
   /** Opens the sinks, starts the application, and begins to feed it. */
-  async start(context: HookContext): Promise<Flow | null> {
+  async start(context: HookContext): Promise<InputFlow | null> {
     const { scenario, clock, plan, baseline, earlierIds } = this.#options
     const input = inputOf(scenario)
 
@@ -250,7 +250,7 @@ export class AppSession {
     }
   }
 
-  #flowOf(source: Source): Flow {
+  #flowOf(source: Source): InputFlow {
     const { scenario, environment, timeoutMs, traffic, history, log } = this.#options
     const { app, outputs, progress, rules, feed, workload } = this
     const input = inputOf(scenario)
@@ -263,7 +263,7 @@ export class AppSession {
     ]
     const watching = {
       ...parts,
-      reader: new Reader(parts),
+      reader: new OutputReader(parts),
       isList: input !== null && typeof input.records === 'object' && !isGenerated(input),
       patienceMs: patienceMsOf(this.#options, rules),
       describeStall,

@@ -13,7 +13,7 @@ const SAMPLE_RECORDS = 120
 /** If no pattern extends to other IDs, every run is limited to the same generated records. */
 const REPLAY_RECORDS = 600
 
-export interface Baseline extends Omit<Learned, 'observations'> {
+export interface LearnedBaseline extends Omit<Learned, 'observations'> {
   /** One for each expectation that is not a custom check. */
   readonly models: readonly OutputModel[]
   /** The input that every run must repeat; null if the models extend to new IDs. */
@@ -32,10 +32,13 @@ export async function learnBaseline(
   scenario: Scenario,
   run: (plan: Partial<InputPlan>) => Promise<BaselineRun>,
   replayRecords = REPLAY_RECORDS,
-): Promise<Baseline | RunOutcome> {
+): Promise<LearnedBaseline | RunOutcome> {
   const input = inputOf(scenario)
   const period = input === null ? 1 : isGenerated(input) ? periodOf(input) : null
-  const conclude = (runs: readonly BaselineRun[], extent: number | null): Baseline | RunOutcome => {
+  const conclude = (
+    runs: readonly BaselineRun[],
+    extent: number | null,
+  ): LearnedBaseline | RunOutcome => {
     const [{ observations, plan }, { outcome }] = [runs[0], runs.at(-1)] as [
       BaselineRun,
       BaselineRun,

@@ -1,9 +1,9 @@
 // What the commands and the service benchmark use besides the public API in index.ts.
 export { reportResults, type RunOutcome, type RunResult } from './app-outcome.ts'
 export { runApp, type AppRunOptions, type DrivenRun } from './app-run.ts'
-export { learnBaseline, type Baseline } from './baseline.ts'
+export { learnBaseline, type LearnedBaseline } from './baseline.ts'
 export type {
-  Configs,
+  ProjectConfigs,
   DescribeCalls,
   ProjectQuery,
   ProjectState,
@@ -29,6 +29,6 @@ export {
   type Flag,
 } from './setup/command-change.ts'
 export { readVariables } from './setup/variables.ts'
-export type { Target } from './verdict/target.ts'
+export type { OutputTarget } from './verdict/target.ts'
 export { interpretOnce } from './watch/observed-facts.ts'
 export { WATCHED_APIS } from './watch/watched-apis.ts'

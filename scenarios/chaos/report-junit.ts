@@ -6,7 +6,7 @@ import type { NegativeControlReport, RunReport, ScenarioReport } from './report.
 /** XML 1.0 cannot represent other characters, even as references. */
 const NOT_XML = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu
 
-export interface TestCase {
+export interface JUnitTestCase {
   readonly name: string
   readonly tookMs: number
   /** The report as text. */
@@ -22,7 +22,7 @@ export function formatJUnit({ scenario, runs }: ScenarioReport): string {
   return formatTestCases(scenario, runs.map(toTestCase))
 }
 
-export function toTestCase(run: RunReport): TestCase {
+export function toTestCase(run: RunReport): JUnitTestCase {
   const { seed, tookMs, error, negativeControl: control } = run
   const violation = run.shrunk?.violation ?? run.violation
   if (control !== undefined) return { ...toControlCase(control, run), text: formatRun(run) }
@@ -34,14 +34,14 @@ export function toTestCase(run: RunReport): TestCase {
 export function toControlCase(
   control: NegativeControlReport,
   { seed, tookMs, error }: Pick<RunReport, 'seed' | 'tookMs'> & { readonly error?: string | null },
-): TestCase {
+): JUnitTestCase {
   const { name, isDetected, detail } = control
   const type = typeof error === 'string' ? undefined : 'undetected'
   const problem = isDetected ? null : { message: detail, type }
   return { name: `negative control ${name}`, tookMs, text: formatControl(control, seed), problem }
 }
 
-export function formatTestCases(scenario: string, all: readonly TestCase[]): string {
+export function formatTestCases(scenario: string, all: readonly JUnitTestCase[]): string {
   const problems = all.flatMap(({ problem }) => problem ?? [])
   const errors = problems.filter(({ type }) => type === undefined).length
   const skipped = all.filter((each) => each.problem === null && each.skipped !== undefined).length
@@ -64,7 +64,10 @@ export function formatTestCases(scenario: string, all: readonly TestCase[]): str
   return `<?xml version="1.0" encoding="UTF-8"?>\n${suites.replaceAll(NOT_XML, '\uFFFD')}\n`
 }
 
-function formatCase(classname: string, { name, tookMs, text, problem, skipped }: TestCase): string {
+function formatCase(
+  classname: string,
+  { name, tookMs, text, problem, skipped }: JUnitTestCase,
+): string {
   const body = escapeMarkup(stripVTControlCharacters(text))
   const [message = ''] = problem?.message.split('\n') ?? []
   let result = element('system-out', {}, body)

@@ -17,7 +17,7 @@ import { outcomeOf, reportResults, type RunOutcome, type RunResult } from './app
 import type { AppRunOptions } from './app-run.ts'
 import { runPastAccepted } from './run-past-accepted.ts'
 import { divideFaults, isSelfContained, mergeFaults, runParts } from './run-parts.ts'
-import { learnBaseline, type Baseline, type BaselineRun } from './baseline.ts'
+import { learnBaseline, type LearnedBaseline, type BaselineRun } from './baseline.ts'
 import { EarlierState } from './earlier-state.ts'
 import { choosesRelease, UPGRADE_STARTS } from './faults/maintenance-cluster.ts'
 import { judgeFailures } from './verdict/negative-control.ts'
@@ -220,7 +220,7 @@ function seedsOf({ seed = RUN_DEFAULTS.seed, runs = RUN_DEFAULTS.runs }: RunOpti
 /** A scenario, with the baseline that all of its runs share once it has been learned. */
 interface Subject {
   readonly scenario: Scenario
-  baseline: Baseline | undefined
+  baseline: LearnedBaseline | undefined
   /** The first IDs of its runs so far. */
   readonly usedIds: number[]
   readonly state: EarlierState

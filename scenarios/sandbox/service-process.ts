@@ -10,7 +10,7 @@ import type { FileSystem } from './files/file-system.ts'
 import { withLazy } from './module-copy.ts'
 import type { LoadedModules, ModuleHost } from './modules/module-context.ts'
 import { parseNodeCommand, type NodeCommand } from './modules/node-command.ts'
-import type { Program } from './modules/program.ts'
+import type { CompiledService } from './modules/program.ts'
 import { createNetworkModules } from './network/network-modules.ts'
 import { createBuiltin, globalFactories } from './process/builtins.ts'
 import { bindContext, type ProcessContext, type ThreadOptions } from './process/context.ts'
@@ -39,7 +39,7 @@ export interface ProcessExit {
 export interface ServiceProcessOptions {
   /** See `createRandomness`. */
   readonly salt?: string
-  readonly program: Program
+  readonly program: CompiledService
   readonly ports: NodePorts
   readonly env: Readonly<Record<string, string>>
   readonly pid: number

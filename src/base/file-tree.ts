@@ -6,16 +6,16 @@ const MAX_CACHED_PATHS = 1000
 /** A directory keeps its identity when it is renamed. */
 export interface Directory<File> {
   readonly kind: 'directory'
-  readonly entries: Map<string, Entry<File>>
+  readonly entries: Map<string, TreeEntry<File>>
 }
 
-export type Entry<File> = Directory<File> | { readonly kind: 'file'; readonly file: File }
+export type TreeEntry<File> = Directory<File> | { readonly kind: 'file'; readonly file: File }
 
 /** A directory entry that was created or replaced, or removed if `entry` is null. */
 export interface EntryChange<File> {
   readonly directory: Directory<File>
   readonly name: string
-  readonly entry: Entry<File> | null
+  readonly entry: TreeEntry<File> | null
 }
 
 /** The directory tree of an in-memory disk. The owner supplies the file type. */
@@ -123,10 +123,10 @@ export class FileTree<File> {
     this.#onChanged?.(changes)
   }
 
-  #find(path: string): Entry<File> | null {
-    let entry: Entry<File> = this.root
+  #find(path: string): TreeEntry<File> | null {
+    let entry: TreeEntry<File> = this.root
     for (const part of this.#partsOf(path)) {
-      const next: Entry<File> | undefined =
+      const next: TreeEntry<File> | undefined =
         entry.kind === 'directory' ? entry.entries.get(part) : undefined
       if (next === undefined) return null
       entry = next
@@ -213,7 +213,7 @@ function* filesIn<File>(
   }
 }
 
-function mayReplace<File>(replaced: Entry<File>, by: Entry<File>): boolean {
+function mayReplace<File>(replaced: TreeEntry<File>, by: TreeEntry<File>): boolean {
   if (replaced === by) return true
   if (replaced.kind === 'file') return by.kind === 'file'
   return by.kind === 'directory' && replaced.entries.size === 0

@@ -1,5 +1,5 @@
 /** The count, total and maximum of a series. As in Kafka, an empty series has NaN statistics. */
-export class Summary {
+export class SeriesSummary {
   count = 0
   total = 0
   max = Number.NaN
@@ -16,8 +16,8 @@ export class Summary {
 }
 
 class ResponseMetrics {
-  readonly latencyMs = new Summary()
-  readonly throttleTimeMs = new Summary()
+  readonly latencyMs = new SeriesSummary()
+  readonly throttleTimeMs = new SeriesSummary()
 
   onResponse(latencyMs: number, throttleTimeMs: number): void {
     this.latencyMs.add(latencyMs)
@@ -28,15 +28,15 @@ class ResponseMetrics {
 /** Statistics of a producer's Produce requests since it was created. Retries are included. */
 export class ProducerMetrics extends ResponseMetrics {
   /** After compression. */
-  readonly batchBytes = new Summary()
+  readonly batchBytes = new SeriesSummary()
   /** From the creation of a batch until it is sent. */
-  readonly queueTimeMs = new Summary()
-  readonly recordsPerRequest = new Summary()
+  readonly queueTimeMs = new SeriesSummary()
+  readonly recordsPerRequest = new SeriesSummary()
   retriedRecords = 0
 }
 
 /** Statistics of a consumer's Fetch requests since it was created. */
 export class FetchMetrics extends ResponseMetrics {
   /** The size of the batches in each response, before decompression. */
-  readonly fetchBytes = new Summary()
+  readonly fetchBytes = new SeriesSummary()
 }

@@ -38,7 +38,7 @@ export type { StreamsAssignment, StreamsGroupDescription } from './admin/admin-s
 export type { PartitionDescription, TopicDescription } from './admin/admin-topics.ts'
 export type { ProducerDescription, TransactionToAbort } from './admin/admin-transactions.ts'
 export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'
-export type { Summary } from './client-metrics.ts'
+export type { SeriesSummary } from './client-metrics.ts'
 export type { AdminCalls } from './admin/admin.ts'
 export type { PartitionerName } from './producer/partitioner.ts'
 export type { ClientPorts } from './client-ports.ts'

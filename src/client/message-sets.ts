@@ -10,7 +10,7 @@ import {
   splitEntries,
   unwrapMessage,
   ZSTD,
-  type Message,
+  type LegacyMessage,
 } from '../wire/message-set.ts'
 import { readBatchHeader, readRecords } from '../wire/record-batch.ts'
 import type { ConsumerRecord } from './consumer/consumer-record.ts'
@@ -45,7 +45,7 @@ export function decodeMessage(source: TopicPartition, bytes: Buffer): ConsumerRe
   }
 }
 
-function toRecords({ topic, partition }: TopicPartition, wrapper: Message): ConsumerRecord[] {
+function toRecords({ topic, partition }: TopicPartition, wrapper: LegacyMessage): ConsumerRecord[] {
   return Array.from(unwrapMessage(wrapper), ({ offset, timestamp, key, value }) => ({
     topic,
     partition,

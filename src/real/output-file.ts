@@ -60,14 +60,17 @@ export interface NamedPath {
   readonly path: string
 }
 
-export interface Output extends NamedPath {
+export interface OutputFileOptions extends NamedPath {
   readonly format: OutputFormat
   /** The user has agreed to replace any file that is not a known input. */
   readonly isForced?: boolean
 }
 
 /** Throws `ConfigError` if an output would replace an input or another output. Changes nothing. */
-export function checkOutputs(outputs: readonly Output[], inputs: readonly NamedPath[] = []): void {
+export function checkOutputs(
+  outputs: readonly OutputFileOptions[],
+  inputs: readonly NamedPath[] = [],
+): void {
   for (const [index, output] of outputs.entries()) {
     const { option, path } = output
     if (DESCRIPTOR.test(path) || attempt(() => statSync(path).isFile()) === false) continue
@@ -116,7 +119,10 @@ export function writeOutput(
   }
 }
 
-function isReplaceable({ path, format, isForced }: Output, inputs: readonly NamedPath[]): boolean {
+function isReplaceable(
+  { path, format, isForced }: OutputFileOptions,
+  inputs: readonly NamedPath[],
+): boolean {
   const { signature, extension } = FORMATS[format]
   const stats = attempt(() => statSync(path))
   if (stats === null) return true

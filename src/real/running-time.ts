@@ -7,7 +7,7 @@ const LONGEST_STEP_MS = 100
 const LONG_STALL_MS = 800
 const KEPT_STALLS = 100
 
-export interface Stall {
+export interface ProcessStall {
   readonly durationMs: number
   /** In running time. */
   readonly endMs: number
@@ -23,7 +23,7 @@ export interface Stall {
 export class RunningTime {
   #sampledAtMs = monotonicMs()
   #stalledMs = 0
-  readonly #longStalls: Stall[] = []
+  readonly #longStalls: ProcessStall[] = []
   #sampler: NodeJS.Timeout | null = setInterval(
     () => this.#noteLoopTurn(),
     SAMPLE_INTERVAL_MS,
@@ -36,7 +36,7 @@ export class RunningTime {
   }
 
   /** The latest stalls in which a client may have timed out. Unlike `nowMs`, this ends a stall. */
-  longStalls(): readonly Stall[] {
+  longStalls(): readonly ProcessStall[] {
     this.#noteLoopTurn()
     return this.#longStalls
   }

@@ -13,7 +13,7 @@ export interface Family {
 }
 
 /** A family whose value is read from a source. Null means that the source has no such series. */
-export interface Reading<Source> extends Family {
+export interface ScrapedFamily<Source> extends Family {
   readonly read: (source: Source) => number | null
 }
 
@@ -58,7 +58,7 @@ export class Scrape {
     this.#families.get(family.name)?.samples.push({ labels, value })
   }
 
-  addAll<Source>(readings: readonly Reading<Source>[], labels: Labels, source: Source): void {
+  addAll<Source>(readings: readonly ScrapedFamily<Source>[], labels: Labels, source: Source): void {
     for (const reading of readings) {
       const value = reading.read(source)
       if (value !== null) this.add(reading, labels, value)
@@ -94,8 +94,8 @@ export class Scrape {
 /** Builds readings from a table of name suffixes, descriptions and accessors. */
 export function defineReadings<Source>(
   prefix: string,
-  table: Readonly<Record<string, readonly [help: string, read: Reading<Source>['read']]>>,
-): readonly Reading<Source>[] {
+  table: Readonly<Record<string, readonly [help: string, read: ScrapedFamily<Source>['read']]>>,
+): readonly ScrapedFamily<Source>[] {
   return Object.entries(table).map(([suffix, [help, read]]) => ({
     name: `${prefix}_${suffix}`,
     help,

@@ -1,4 +1,4 @@
-import { type Directory, type Entry, FileTree, type EntryChange } from '../base/file-tree.ts'
+import { type Directory, type TreeEntry, FileTree, type EntryChange } from '../base/file-tree.ts'
 import type { SimFile } from './sim-file.ts'
 import type { SimRandom } from './sim-random.ts'
 
@@ -19,7 +19,7 @@ interface DirectoryOperation {
 export class SimNamespace {
   readonly tree: FileTree<SimFile>
   /** Durable entries of each directory; a directory that is missing here has none. */
-  readonly #durable = new Map<SimDirectory, Map<string, Entry<SimFile>>>()
+  readonly #durable = new Map<SimDirectory, Map<string, TreeEntry<SimFile>>>()
   #pending: DirectoryOperation[] = []
   #operationCount = 0
   #adopted: SimFile | null = null
@@ -117,7 +117,7 @@ export class SimNamespace {
   }
 
   /** The entry that a name had before `FileTree` removed it. */
-  #lastKnown(directory: SimDirectory, name: string): Entry<SimFile> | undefined {
+  #lastKnown(directory: SimDirectory, name: string): TreeEntry<SimFile> | undefined {
     const present = directory.entries.get(name)
     if (present !== undefined) return present
     for (const { changes } of this.#pending.toReversed()) {

@@ -20,7 +20,7 @@ import {
   writeMessage,
   writeWrapper,
   ZSTD,
-  type Message,
+  type LegacyMessage,
 } from './message-set.ts'
 import { Writer } from './writer.ts'
 
@@ -44,7 +44,7 @@ export function upConvert(
   checkCount(count.records)
 
   const encoder = new BatchEncoder()
-  let previous: Message | null = null
+  let previous: LegacyMessage | null = null
   let isLogAppendTime = false
 
   for (const entry of splitEntries(messageSet)) {
@@ -119,7 +119,7 @@ export function downConvert(batch: Buffer, magic: number, fromOffset: number): B
   return codec === 0 ? writer.toBuffer() : writeWrapper(wrapper, writer.toBuffer())
 }
 
-function checkNeighbours(previous: Message, next: Message): void {
+function checkNeighbours(previous: LegacyMessage, next: LegacyMessage): void {
   if (previous.magic !== next.magic) throw invalidRecord('The messages of a set differ in magic')
   if (previous.codec !== 0 || next.codec !== 0) {
     throw invalidRecord('A compressed message must be the only message of its set')

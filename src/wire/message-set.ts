@@ -26,7 +26,7 @@ const LZ4 = 3
 const MESSAGE_BYTES_MIN = 26
 const TIMESTAMP_BYTES = 8
 
-export interface Message {
+export interface LegacyMessage {
   /** A wrapper has the offset of its last message. */
   readonly offset: number
   readonly magic: number
@@ -64,7 +64,7 @@ export function* splitEntries(bytes: Buffer): Generator<Buffer> {
 }
 
 /** Reads an entry from `splitEntries`. The key and value share its memory. Throws `WireError`. */
-export function readMessage(entry: Buffer): Message {
+export function readMessage(entry: Buffer): LegacyMessage {
   const magic = batchMagic(entry, 0)
   if (magic === BATCH_MAGIC) throw invalidRecord('A message set cannot contain a record batch')
   if (entry.readUInt32BE(LOG_OVERHEAD_BYTES) !== crc32(entry.subarray(MAGIC_AT))) {
@@ -88,7 +88,10 @@ export function readMessage(entry: Buffer): Message {
  * Yields the messages in a wrapper with absolute offsets, or an uncompressed message itself.
  * `maxBytes` limits the decompressed size. Throws `WireError`.
  */
-export function* unwrapMessage(wrapper: Message, maxBytes?: number): Generator<Message> {
+export function* unwrapMessage(
+  wrapper: LegacyMessage,
+  maxBytes?: number,
+): Generator<LegacyMessage> {
   if (wrapper.codec === 0) return yield wrapper
 
   const bytes = decompressValue(wrapper, maxBytes)
@@ -112,7 +115,7 @@ export function* unwrapMessage(wrapper: Message, maxBytes?: number): Generator<M
   }
 }
 
-export function writeMessage(message: Message): Buffer {
+export function writeMessage(message: LegacyMessage): Buffer {
   const { magic, key, value } = message
   const sizeBytes =
     MESSAGE_BYTES_MIN + magic * TIMESTAMP_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
@@ -133,13 +136,16 @@ export function writeMessage(message: Message): Buffer {
 }
 
 /** Compresses a message set into one message. */
-export function writeWrapper(wrapper: Omit<Message, 'key' | 'value'>, messages: Buffer): Buffer {
+export function writeWrapper(
+  wrapper: Omit<LegacyMessage, 'key' | 'value'>,
+  messages: Buffer,
+): Buffer {
   const compressed = compress(wrapper.codec as CodecId, messages)
   const value = hasBrokenLz4(wrapper) ? withLz4Checksum(compressed, 'broken') : compressed
   return writeMessage({ ...wrapper, key: null, value })
 }
 
-function decompressValue(wrapper: Message, maxBytes?: number): Buffer {
+function decompressValue(wrapper: LegacyMessage, maxBytes?: number): Buffer {
   const { codec, value } = wrapper
   if (codec === ZSTD) throw invalidRecord('Message formats 0 and 1 do not support zstd')
   if (value === null) throw invalidRecord('A compressed message has a null value')
@@ -156,7 +162,7 @@ function decompressValue(wrapper: Message, maxBytes?: number): Buffer {
  * In format 0, the checksum of an LZ4 frame header wrongly includes the magic number (KIP-57).
  * Kafka writes that checksum, and accepts any.
  */
-function hasBrokenLz4({ magic, codec }: Pick<Message, 'magic' | 'codec'>): boolean {
+function hasBrokenLz4({ magic, codec }: Pick<LegacyMessage, 'magic' | 'codec'>): boolean {
   return magic === 0 && codec === LZ4
 }
 

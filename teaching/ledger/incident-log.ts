@@ -2,7 +2,7 @@ import type {
   Frame,
   IncidentKind,
   IncidentState,
-  PartitionState,
+  FramePartition,
 } from '../../dashboard/model/index.ts'
 import type { RecordCell } from '../../failures/history/traffic.ts'
 
@@ -13,7 +13,7 @@ const MAX_FINDINGS = 2000
 const MAX_CELLS = 12
 
 /** One record that was lost, duplicated, skipped or repeated. */
-export interface Finding {
+export interface LedgerFinding {
   readonly kind: IncidentKind
   /** `topic-partition`. */
   readonly partition: string
@@ -30,8 +30,8 @@ export interface Finding {
 interface Incident {
   readonly id: number
   readonly atMs: number
-  readonly first: Finding
-  readonly findings: Finding[]
+  readonly first: LedgerFinding
+  readonly findings: LedgerFinding[]
   /** The findings beyond the limit, which can no longer be refuted. */
   omitted: number
   lastMs: number
@@ -41,11 +41,11 @@ interface Incident {
 export class IncidentLog {
   /** The ID of the incident that began the latest burst; 0 before the first. */
   burst = 0
-  readonly #undecided: Finding[] = []
+  readonly #undecided: LedgerFinding[] = []
   #incidents: Incident[] = []
   #lastId = 0
 
-  add(finding: Finding): void {
+  add(finding: LedgerFinding): void {
     this.#undecided.push(finding)
   }
 
@@ -75,7 +75,7 @@ export class IncidentLog {
     })
   }
 
-  #confirm(finding: Finding, nowMs: number): void {
+  #confirm(finding: LedgerFinding, nowMs: number): void {
     const recent = this.#incidents.filter(({ lastMs }) => nowMs - lastMs < BURST_GAP_MS)
     const open = recent.find(({ first }) => isSameIncident(first, finding))
     if (open !== undefined) {
@@ -102,15 +102,15 @@ export class IncidentLog {
   }
 }
 
-function isSameIncident(a: Finding, b: Finding): boolean {
+function isSameIncident(a: LedgerFinding, b: LedgerFinding): boolean {
   return a.kind === b.kind && a.partition === b.partition && a.group === b.group
 }
 
-function isLoss({ kind }: Finding): boolean {
+function isLoss({ kind }: LedgerFinding): boolean {
   return kind === 'lost' || kind === 'skipped'
 }
 
-function stateOf(incident: Incident, partition: PartitionState): IncidentState | undefined {
+function stateOf(incident: Incident, partition: FramePartition): IncidentState | undefined {
   const findings = incident.findings.filter((each) => each.status() !== 'refuted')
   const [first] = findings
   if (first === undefined) return undefined
@@ -136,8 +136,8 @@ function stateOf(incident: Incident, partition: PartitionState): IncidentState |
 }
 
 function brokerOf(
-  { kind, broker, record }: Finding,
-  partition: PartitionState,
+  { kind, broker, record }: LedgerFinding,
+  partition: FramePartition,
 ): number | undefined {
   if (kind !== 'lost') return partition.leader < 0 ? undefined : partition.leader
 
@@ -147,7 +147,7 @@ function brokerOf(
   return broker ?? partition.replicas.find(({ log }) => log?.tail?.cells.some(isRecord))?.broker
 }
 
-function describe(finding: Finding, count: number, client: string | undefined): string {
+function describe(finding: LedgerFinding, count: number, client: string | undefined): string {
   const { kind, partition, group, isOnlyPolled } = finding
   const records = count === 1 ? '1 record' : `${count} records`
   const them = count === 1 ? 'it' : 'them'

@@ -4,7 +4,7 @@ import {
   isIntact,
   readBatches,
   recordsOf,
-  type Batch,
+  type ParsedBatch,
   type BatchRecord,
 } from '../../failures/history/index.ts'
 import { textOf } from '../../dashboard/frames/client-records.ts'
@@ -19,7 +19,7 @@ type LogName = Pick<Replica, 'topic' | 'topicId' | 'partition'>
 export type Identify = (
   partition: LogName,
   record: BatchRecord,
-  batch: Batch['header'],
+  batch: ParsedBatch['header'],
 ) => number | null
 
 export interface LoggedRecord extends RecordCell {
@@ -62,7 +62,7 @@ export class LogReader {
     return records
   }
 
-  #decode(batch: Batch, records: LoggedRecord[]): void {
+  #decode(batch: ParsedBatch, records: LoggedRecord[]): void {
     const { sizeBytes, lastOffset, isControl, isTransactional } = batch.header
     this.#position += sizeBytes
     this.#nextOffset = lastOffset + 1

@@ -3,7 +3,7 @@ import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-par
 import type { RecordCell } from '../../failures/history/traffic.ts'
 import type { GroupCounts } from '../../dashboard/model/index.ts'
 import { DenseNumbers } from './dense-numbers.ts'
-import { IncidentLog, type Finding } from './incident-log.ts'
+import { IncidentLog, type LedgerFinding } from './incident-log.ts'
 import { LeaderLogs } from './leader-logs.ts'
 import type { Identify } from './log-reader.ts'
 import { RecordLedger } from './record-ledger.ts'
@@ -42,7 +42,7 @@ export interface RecordSource {
 }
 
 /** The member of a group that has processed a record. */
-export interface Processor extends Pick<Finding, 'client' | 'isOnlyPolled'> {
+export interface Processor extends Pick<LedgerFinding, 'client' | 'isOnlyPolled'> {
   readonly group: string
   /** A share group delivers records in any order, so it cannot pass one. */
   readonly isShared?: boolean
@@ -156,7 +156,7 @@ export class RecordCounter {
       states.set(record.id, PASSED)
       counts.skipped += 1
 
-      const status: Finding['status'] = () => {
+      const status: LedgerFinding['status'] = () => {
         if (states.get(record.id) !== PASSED) return 'refuted'
         const isHeld = this.#source.heldBy(group).some(({ id }) => id === record.id)
         return isHeld ? 'undecided' : 'confirmed'

@@ -1,5 +1,5 @@
 // The interface between the playground's page and the Web Worker that runs its cluster.
-import type { FeedItem, FramePatch, Outcome } from '../../dashboard/model/index.ts'
+import type { FeedItem, FramePatch, RecordedOutcome } from '../../dashboard/model/index.ts'
 import type { LessonAction, LessonState, LessonSummary } from './lesson-state.ts'
 import type { SandboxAction, SandboxState } from './sandbox.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
@@ -44,7 +44,7 @@ export interface ScenarioState {
   /** How this run differs from `kafkette scenario`. */
   readonly notes: readonly string[]
   /** Null until the scenario has ended. */
-  readonly outcome: Outcome | null
+  readonly outcome: RecordedOutcome | null
 }
 
 /** The state at the playhead. */

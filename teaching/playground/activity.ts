@@ -1,8 +1,8 @@
 import type { Action, ActivityState } from '../model/playground.ts'
-import type { SimBackend, SimObserver, Wait } from '../../scenarios/simulator/index.ts'
+import type { SimBackend, SimObserver, SimulationWait } from '../../scenarios/simulator/index.ts'
 
 /** A simulated cluster and its observer. */
-export interface Stage {
+export interface ActivityStage {
   readonly backend: SimBackend
   readonly observer: SimObserver
 }
@@ -13,13 +13,13 @@ export interface Stage {
  * marks every machine whose code uses promises with `mayAwait`.
  */
 export interface Activity {
-  readonly stage: Stage
+  readonly stage: ActivityStage
   /** Read after every event. The time before the first other phase is skipped. */
   readonly phase: 'preparing' | 'running' | 'waiting'
   /** The ID of the incident that began the latest burst. Playing stops when it changes. */
   readonly burst?: number
   /** Set while the activity itself waits for a condition. `resume` is called when the wait ends. */
-  readonly waits?: { readonly current: Wait | null; resume(isMet: boolean): void }
+  readonly waits?: { readonly current: SimulationWait | null; resume(isMet: boolean): void }
   /** A recording has no messages. It calls this instead wherever a single step should stop. */
   onStep?: (() => void) | null
   /** Throws `ConfigError`, and changes nothing, if the action is not possible now. */

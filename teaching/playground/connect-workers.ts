@@ -17,7 +17,7 @@ import {
 } from '../../scenarios/simulator/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
-import type { Stage } from './activity.ts'
+import type { ActivityStage } from './activity.ts'
 
 const GROUP = { name: 'connect', exactlyOnce: false, delayMs: 0 }
 const TICK_MS = 200
@@ -47,14 +47,14 @@ export interface ConnectWorkersOptions {
 export class ConnectWorkers {
   /** Why the workers rejected a connector's config, by connector name. */
   readonly errors = new Map<string, string>()
-  readonly #stage: Stage
+  readonly #stage: ActivityStage
   readonly #options: ConnectWorkersOptions
   /** Null until a worker has joined the group. */
   readonly #workers = new Map<number, DistributedWorker | null>()
   /** The changes that no leader has made yet. Null deletes the connector. */
   readonly #changes = new Map<string, Properties | null>()
 
-  constructor(stage: Stage, options: ConnectWorkersOptions) {
+  constructor(stage: ActivityStage, options: ConnectWorkersOptions) {
     this.#stage = stage
     this.#options = options
     stage.observer.workers = () => this.states()

@@ -2,7 +2,7 @@ import type { Action } from '../model/playground.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Activity } from './activity.ts'
 import { assertLinkable, MAX_TIME_US, type RunSpec } from './link.ts'
-import { Run } from './run.ts'
+import { ActivityRun } from './run.ts'
 import { Timeline, type Snapshot } from './timeline.ts'
 
 /** Bounds the time for which one call occupies the worker. */
@@ -23,11 +23,11 @@ interface Seek {
  * Moves a playhead through a run in both directions. The recent past comes from snapshots. For any
  * earlier time, and to act in the past, it repeats the run from its seed.
  */
-export class Player {
+export class RunPlayer {
   /** The message at whose arrival the last step ended. */
   message: number | null = null
   readonly #create: () => Activity
-  #run: Run
+  #run: ActivityRun
   #timeline = new Timeline()
   #playheadUs = 0
   #endUs = 0
@@ -38,11 +38,11 @@ export class Player {
   /** The playhead goes to `targetUs`, or to the start of the run if that is later. */
   constructor(create: () => Activity, spec: RunSpec, targetUs: number) {
     this.#create = create
-    this.#run = new Run(create(), spec)
+    this.#run = new ActivityRun(create(), spec)
     this.#seek = { targetUs, captureFromUs: Infinity }
   }
 
-  get run(): Run {
+  get run(): ActivityRun {
     return this.#run
   }
 
@@ -164,7 +164,7 @@ export class Player {
 
   #repeat(targetUs: number): void {
     const captureFromUs = this.#timeline.timeBefore(targetUs, RECAPTURED_ARRIVALS) ?? Infinity
-    this.#run = new Run(this.#create(), this.#run.spec)
+    this.#run = new ActivityRun(this.#create(), this.#run.spec)
     this.#timeline = new Timeline()
     this.#seek = { targetUs, captureFromUs }
   }

@@ -4,7 +4,7 @@ import type { MessageDetail } from '../../failures/history/traffic.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { activityFactory, listActivities, type PlaygroundOptions } from './activities.ts'
 import { assertLinkable, decodeLink, encodeLink, MAX_TIME_US, type RunSpec } from './link.ts'
-import { Player } from './player.ts'
+import { RunPlayer } from './player.ts'
 import type { Snapshot } from './timeline.ts'
 
 const DIVERGED =
@@ -13,7 +13,7 @@ const DIVERGED =
 /** Serves the page's calls, one at a time. It runs in a Web Worker, and equally in Node. */
 export class Playground implements PlaygroundApi {
   readonly #options: PlaygroundOptions
-  #player: Player | null = null
+  #player: RunPlayer | null = null
   /** The content of the last update. */
   #shown: Snapshot | null = null
   #link: { readonly of: RunSpec; readonly text: string } | null = null
@@ -70,17 +70,17 @@ export class Playground implements PlaygroundApi {
   /** A setup that is rejected leaves the current run as it is. */
   async #begin(spec: RunSpec, targetUs: number): Promise<Update> {
     const create = await activityFactory(spec.setup, spec.seed, this.#options)
-    this.#player = new Player(create, spec, targetUs)
+    this.#player = new RunPlayer(create, spec, targetUs)
     return this.advance(0)
   }
 
-  async #move(move: (player: Player) => Promise<void>): Promise<Update> {
+  async #move(move: (player: RunPlayer) => Promise<void>): Promise<Update> {
     const player = this.#current()
     await move(player)
     return this.#update(player)
   }
 
-  #update(player: Player): Update {
+  #update(player: RunPlayer): Update {
     const { run, playheadUs, targetUs } = player
     const { spec } = run
     const before = this.#shown
@@ -108,13 +108,13 @@ export class Playground implements PlaygroundApi {
     }
   }
 
-  #current(): Player {
+  #current(): RunPlayer {
     if (this.#player === null) throw new ConfigError('No run has been started')
     return this.#player
   }
 }
 
-function phaseOf({ targetUs, hasLaterActions }: Player, { phase }: Snapshot): Update['phase'] {
+function phaseOf({ targetUs, hasLaterActions }: RunPlayer, { phase }: Snapshot): Update['phase'] {
   if (targetUs !== null || phase === 'preparing') return 'seeking'
   // A run that is being repeated does not wait for an action that it already has.
   return hasLaterActions ? 'running' : phase

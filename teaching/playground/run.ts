@@ -1,6 +1,6 @@
 import type { Action } from '../model/playground.ts'
 import type { MessageState } from '../../failures/history/traffic.ts'
-import type { Wait } from '../../scenarios/simulator/index.ts'
+import type { SimulationWait } from '../../scenarios/simulator/index.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { SimWorld } from '../../src/sim/sim-world.ts'
 import type { Activity } from './activity.ts'
@@ -16,7 +16,7 @@ export type Stop = Pick<MessageState, 'kind'> & { readonly id: number | null }
  * Simulates an activity forwards, and applies the actions of its spec when their times come. It only
  * ever rests between two microseconds, so the trace does not depend on where it has rested.
  */
-export class Run {
+export class ActivityRun {
   readonly activity: Activity
   /** When the activity was prepared; null until then. */
   startUs: number | null = null
@@ -30,7 +30,7 @@ export class Run {
   #spec: RunSpec
   #applied = 0
   #arrivalsUs = -1
-  #wait: { readonly of: Wait; readonly deadlineUs: number } | null = null
+  #wait: { readonly of: SimulationWait; readonly deadlineUs: number } | null = null
 
   constructor(activity: Activity, spec: RunSpec) {
     const { backend, observer } = activity.stage

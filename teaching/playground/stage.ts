@@ -1,13 +1,13 @@
 import { RunFeed } from '../../dashboard/frames/run-feed.ts'
 import {
-  History,
+  OperationHistory,
   SimBackend,
   SimObserver,
   worldOf,
   type ClusterPlan,
   type Plan,
 } from '../../scenarios/simulator/index.ts'
-import type { Stage } from './activity.ts'
+import type { ActivityStage } from './activity.ts'
 
 export type StageShape = Partial<Pick<ClusterPlan, 'brokers' | 'controllers' | 'properties'>> & {
   /** Leaves the nodes stopped, for a recording, which needs only the clock and the feed. */
@@ -31,7 +31,7 @@ const PROPERTIES = {
 }
 
 /** Starts brokers b1.. and dedicated controllers c1..; by default three and one. */
-export function startStage(seed: number, shape: StageShape = {}): Stage {
+export function startStage(seed: number, shape: StageShape = {}): ActivityStage {
   const { brokers = 3, controllers = 1 } = shape
   const properties = { ...PROPERTIES, ...shape.properties }
   const plan: Plan = {
@@ -46,7 +46,7 @@ export function startStage(seed: number, shape: StageShape = {}): Stage {
     healLimitMs: 1,
   }
   const world = worldOf(plan)
-  const backend = new SimBackend(plan, world, new History(() => world.scheduler.nowMs))
+  const backend = new SimBackend(plan, world, new OperationHistory(() => world.scheduler.nowMs))
   const observer = new SimObserver(backend, new RunFeed())
   if (shape.isIdle !== true) backend.cluster.start()
   return { backend, observer }

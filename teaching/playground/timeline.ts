@@ -6,7 +6,7 @@ import {
 } from '../../dashboard/model/index.ts'
 import type { ActivityState } from '../model/playground.ts'
 import type { Activity } from './activity.ts'
-import type { Run, Stop } from './run.ts'
+import type { ActivityRun, Stop } from './run.ts'
 
 const MAX_SNAPSHOTS = 2000
 const MAX_ARRIVALS = 4000
@@ -49,7 +49,7 @@ export class Timeline {
   }
 
   /** Adds the run's current state. Unchanged parts are shared with the previous snapshot. */
-  capture({ activity, nowUs }: Run): Snapshot {
+  capture({ activity, nowUs }: ActivityRun): Snapshot {
     const { observer } = activity.stage
     const last = this.#last
     const frame = reuseUnchanged(last?.frame ?? EMPTY_FRAME, observer.frame())

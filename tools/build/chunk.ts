@@ -27,7 +27,7 @@ interface ImportCall {
   readonly end: number
 }
 
-export interface Statement {
+export interface ChunkStatement {
   readonly node: SyntaxNode
   /** The start of the white space and comments before the node. */
   readonly from: number
@@ -44,7 +44,7 @@ export interface OutputFile {
 interface Body {
   /** Generated lines before the statements. */
   header: string[]
-  statements: readonly Statement[]
+  statements: readonly ChunkStatement[]
   /** Generated lines after the statements. */
   footer: string[]
   exports: readonly Specifier[]
@@ -117,7 +117,7 @@ export class Chunk {
   }
 
   /** Prints statements for the body of a function that takes `SCRIPT_PARAMETERS`. */
-  printForScript(statements: readonly Statement[]): MagicString {
+  printForScript(statements: readonly ChunkStatement[]): MagicString {
     const text = this.text.clone()
     const { importMetas, dynamicImports } = this.#parsed.module
     for (const { start, end } of importMetas) text.update(start, end, IMPORT_META)
@@ -155,7 +155,7 @@ function readReexports({ module }: ParseResult): readonly Import[] {
 }
 
 function readBody({ program }: ParseResult): Body {
-  const statements: Statement[] = []
+  const statements: ChunkStatement[] = []
   const exports: Specifier[] = []
   let from = program.hashbang?.end ?? 0
   for (const node of program.body) {
@@ -185,7 +185,7 @@ function printImport({ source, specifiers }: Import): readonly string[] {
   )
 }
 
-function keepOnly(text: MagicString, statements: readonly Statement[]): MagicString {
+function keepOnly(text: MagicString, statements: readonly ChunkStatement[]): MagicString {
   let end = 0
   for (const { from, node } of statements) {
     text.remove(end, from)

@@ -11,7 +11,7 @@ import {
   type Chunks,
   type OutputFile,
   type Specifier,
-  type Statement,
+  type ChunkStatement,
 } from './chunk.ts'
 import { declaredNames, freeReferences, type Reference } from './free-references.ts'
 import type { SyntaxNode } from './syntax-tree.ts'
@@ -34,7 +34,7 @@ interface OptionalName {
   readonly name: string
 }
 
-interface PlacedStatement extends Statement {
+interface PlacedStatement extends ChunkStatement {
   readonly sourcePath: string
   /** Undefined if the statement stays in its chunk. */
   readonly script: Script | undefined

@@ -8,7 +8,7 @@ import { DIST, manifest } from './manifest.ts'
 
 export const SBOM_FILE = 'sbom.cdx.json'
 
-export interface Component {
+export interface SbomComponent {
   readonly type: 'library' | 'platform'
   readonly name: string
   readonly version: string
@@ -46,7 +46,7 @@ export function toComponent({
   name,
   version,
   license,
-}: Omit<InstalledPackage, 'folder'>): Component {
+}: Omit<InstalledPackage, 'folder'>): SbomComponent {
   return {
     type: 'library',
     name,
@@ -57,7 +57,7 @@ export function toComponent({
 }
 
 /** The file has no timestamp or serial number, so the same components give the same bytes. */
-export function writeSbom(directory: string, components: readonly Component[]): void {
+export function writeSbom(directory: string, components: readonly SbomComponent[]): void {
   const byPurl = new Map(components.map((component) => [component.purl, component]))
   const sbom = {
     bomFormat: 'CycloneDX',
@@ -69,7 +69,7 @@ export function writeSbom(directory: string, components: readonly Component[]): 
   writeFileSync(join(directory, SBOM_FILE), `${JSON.stringify(sbom, null, 2)}\n`)
 }
 
-export function readSbom(directory: string): readonly Component[] {
+export function readSbom(directory: string): readonly SbomComponent[] {
   const text = readFileSync(join(directory, SBOM_FILE), 'utf8')
-  return (JSON.parse(text) as { readonly components: readonly Component[] }).components
+  return (JSON.parse(text) as { readonly components: readonly SbomComponent[] }).components
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Properties } from '../../connect/api/plugin-types.ts'
-import { checkConnectorFiles, type Finding } from '../../connect/check/index.ts'
+import { checkConnectorFiles, type ConnectorFinding } from '../../connect/check/index.ts'
 import type { ConfigInfos } from '../../connect/config/config-infos.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
 import { bundledPlugins } from '../../connectors/index.ts'
@@ -112,8 +112,8 @@ function errorsOf(result: ConfigInfos | string): readonly string[] {
   )
 }
 
-function outcomeOf(errors: readonly string[], findings: readonly Finding[]): Outcome {
-  const has = (...kinds: readonly Finding['kind'][]): boolean =>
+function outcomeOf(errors: readonly string[], findings: readonly ConnectorFinding[]): Outcome {
+  const has = (...kinds: readonly ConnectorFinding['kind'][]): boolean =>
     findings.some(({ kind }) => kinds.includes(kind))
   if (errors.length === 0) return has('invalid') ? 'stricter' : 'agrees'
   if (has('invalid', 'task-fails')) return 'agrees'

@@ -1,7 +1,7 @@
 // Users cannot update a bundled library, so each release checks them against npm's advisories.
 import * as v from 'valibot'
 import { ROOT } from '../build/manifest.ts'
-import type { Component } from '../build/sbom.ts'
+import type { SbomComponent } from '../build/sbom.ts'
 import { readLockFile, type LockFile } from './lock-file.ts'
 import { tryRun, type Result } from './programs.ts'
 
@@ -29,12 +29,12 @@ const Report = v.pipe(
 /** With `offline` or `omit` in its configuration, npm would skip packages and report no problem. */
 const FLAGS = ['--no-offline', '--include=dev', '--include=optional', '--include=peer']
 
-export async function auditComponents(shipped: readonly Component[]): Promise<Audit> {
+export async function auditComponents(shipped: readonly SbomComponent[]): Promise<Audit> {
   return judgeAudit(await tryRun(['npm', 'audit', '--json', ...FLAGS]), readLockFile(ROOT), shipped)
 }
 
 /** npm audits the whole lock file. This keeps the advisories of the copies that are shipped. */
-export function judgeAudit(npm: Result, lock: LockFile, shipped: readonly Component[]): Audit {
+export function judgeAudit(npm: Result, lock: LockFile, shipped: readonly SbomComponent[]): Audit {
   const report = v.safeParse(Report, npm.stdout)
   if (!report.success) {
     return {

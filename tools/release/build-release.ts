@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { DIST, ROOT } from '../build/manifest.ts'
-import { readSbom, SBOM_FILE, type Component } from '../build/sbom.ts'
+import { readSbom, SBOM_FILE, type SbomComponent } from '../build/sbom.ts'
 import { formatChecksums, writeArchive } from '../standalone/archive.ts'
 import { buildJar, buildStandalone, buildWheel, copyGoModule, packTarball } from './artifacts.ts'
 import { auditComponents, describeAudit, type Audit } from './audit.ts'
@@ -49,7 +49,7 @@ async function buildArtifacts(
   { version, targets }: Release,
   scratch: string,
   out: string,
-): Promise<readonly Component[]> {
+): Promise<readonly SbomComponent[]> {
   const prefix = `kafkette-${version}`
 
   console.log('Building the npm package and its source maps')

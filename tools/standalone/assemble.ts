@@ -12,12 +12,12 @@ import { bundledLicenses } from '../build/bundled-licenses.ts'
 import { findPackages } from '../build/bundled-packages.ts'
 import { NOTICES } from '../build/current-main.ts'
 import { DIST, manifest, ROOT } from '../build/manifest.ts'
-import { readSbom, toComponent, writeSbom, type Component } from '../build/sbom.ts'
+import { readSbom, toComponent, writeSbom, type SbomComponent } from '../build/sbom.ts'
 import { checkBinaries } from './binaries.ts'
 import { CLIENT_PACKAGES, writeClientPackages } from './client-packages.ts'
 import { addShippedCache } from './shipped-cache.ts'
 import { installForTarget } from './target-packages.ts'
-import { findTarget, HOST_TARGET, nodeFileName, type Target } from './targets.ts'
+import { findTarget, HOST_TARGET, nodeFileName, type BuildTarget } from './targets.ts'
 
 /** `kafkette docs` reads the pages. */
 const PACKAGE_FILES = ['package.json', 'dist', 'docs', 'README.md', 'CHANGELOG.md', 'SECURITY.md']
@@ -32,7 +32,7 @@ const ADDON_LICENSES = [
 const WINDOWS_LAUNCHER = '@"%~dp0node.exe" "%~dp0package\\dist\\cli\\main.js" %*\r\n'
 
 /** Replaces `directory` with the self-contained build for one target. `dist` must be current. */
-export function assemble(target: Target, directory: string): void {
+export function assemble(target: BuildTarget, directory: string): void {
   const packageRoot = join(directory, 'package')
   const nodeModules = join(packageRoot, 'node_modules')
   rmSync(directory, { recursive: true, force: true })
@@ -62,18 +62,18 @@ export function assemble(target: Target, directory: string): void {
   if (target.name === HOST_TARGET) addShippedCache(node, packageRoot)
 }
 
-function installNode(target: Target): string {
+function installNode(target: BuildTarget): string {
   return join(installForTarget(join(import.meta.dirname, 'runtime'), target), target.nodePackage)
 }
 
 /** Vulnerability databases know Node by its CPE name, not by the npm package that carries it. */
-function describeNode(target: Target): Component {
+function describeNode(target: BuildTarget): SbomComponent {
   const { version } = findPackages([join(installNode(target), 'package.json')])[0]!
   const cpe = `cpe:2.3:a:nodejs:node.js:${version}:*:*:*:*:*:*:*`
   return { type: 'platform', name: 'Node.js', version, purl: `pkg:generic/node@${version}`, cpe }
 }
 
-function copyPackage(target: Target, packageRoot: string): void {
+function copyPackage(target: BuildTarget, packageRoot: string): void {
   const isNeeded = (path: string): boolean =>
     path !== 'types' &&
     !manifest.files.includes(`!docs/${path}`) &&
@@ -92,7 +92,7 @@ function copyProgram(from: string, to: string): void {
   chmodSync(to, 0o755)
 }
 
-function writeLicenses(directory: string, target: Target, clientLicenses: string): void {
+function writeLicenses(directory: string, target: BuildTarget, clientLicenses: string): void {
   for (const file of ['LICENSE', 'NOTICE']) cpSync(join(ROOT, file), join(directory, file))
   const read = (...path: string[]): string => readFileSync(join(...path), 'utf8')
   const texts = [

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { NODE_MODULES } from '../../fixture/launch/npm-packages.ts'
-import type { Target } from './targets.ts'
+import type { BuildTarget } from './targets.ts'
 
 const CACHE = join(NODE_MODULES, '.cache/standalone')
 const NPM_CI =
@@ -32,7 +32,7 @@ interface LockFile {
  * Installs the production dependencies of the project in `manifests` as npm would on the target, and
  * returns their node_modules. npm checks each download against the lock file. The result is cached.
  */
-export function installForTarget(manifests: string, target: Target): string {
+export function installForTarget(manifests: string, target: BuildTarget): string {
   const { name, os, cpu } = target
   const lock = readFileSync(join(manifests, 'package-lock.json'))
   const hash = createHash('sha256').update(lock).digest('hex').slice(0, 12)
@@ -56,7 +56,7 @@ export function installForTarget(manifests: string, target: Target): string {
 }
 
 /** The platform packages are optional dependencies, and npm ignores a failure to download one. */
-function assertComplete(prefix: string, { packages }: LockFile, target: Target): void {
+function assertComplete(prefix: string, { packages }: LockFile, target: BuildTarget): void {
   for (const [path, { dev = false, os = [], cpu = [], libc = ['glibc'] }] of Object.entries(
     packages,
   )) {

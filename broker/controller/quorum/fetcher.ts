@@ -27,7 +27,7 @@ const MAX_FAILED_FETCHES = 2
  * fetch offset acknowledges all earlier records, so a voter sends the next fetch only after its log
  * is durable (KIP-595).
  */
-export class Fetcher {
+export class QuorumFetcher {
   readonly #context: RaftContext
   /** The role that sent the in-flight fetch. Records are ignored if the role has changed. */
   #inFlightFor: Unattached | Follower | null = null

@@ -22,7 +22,7 @@ import { FetchServer } from './fetch-server.ts'
 import type { SnapshotId } from './snapshot-files.ts'
 import { fetchSnapshot } from './snapshot-server.ts'
 import { takeSnapshot, type SnapshotInput } from './take-snapshot.ts'
-import { Fetcher } from './fetcher.ts'
+import { QuorumFetcher } from './fetcher.ts'
 import { Outbox } from './outbox.ts'
 import { describeQuorum } from './quorum-description.ts'
 import { QuorumState, type Role, type RoleKind } from './quorum-state.ts'
@@ -59,7 +59,7 @@ export class Raft {
   readonly #context: RaftContext
   readonly #elections: Elections
   readonly #announcer: EpochAnnouncer
-  readonly #fetcher: Fetcher
+  readonly #fetcher: QuorumFetcher
   readonly #fetchServer: FetchServer
   readonly #feed: CommitFeed
   readonly #outbox = new Outbox()
@@ -111,7 +111,7 @@ export class Raft {
     }
     this.#elections = new Elections(this.#context)
     this.#announcer = new EpochAnnouncer(this.#context)
-    this.#fetcher = new Fetcher(this.#context)
+    this.#fetcher = new QuorumFetcher(this.#context)
     this.#fetchServer = new FetchServer(this.#context)
     this.#feed = new CommitFeed(log, options, () => this.#runStep(() => {}))
   }

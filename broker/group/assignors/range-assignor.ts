@@ -1,5 +1,5 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
-import type { Assignment, Assignor, AssignorMember, GroupSpec } from '../modern/assignment.ts'
+import type { Assignment, Assignor, ModernAssignorMember, GroupSpec } from '../modern/assignment.ts'
 
 /** The progress of one topic's assignment. */
 interface TopicRanges {
@@ -37,7 +37,7 @@ function planRanges(spec: GroupSpec): ReadonlyMap<Uuid, TopicRanges> {
 }
 
 function assignRanges(
-  { topicIds }: AssignorMember,
+  { topicIds }: ModernAssignorMember,
   rangesByTopic: ReadonlyMap<Uuid, TopicRanges>,
 ): Assignment {
   const assignment = new Map<Uuid, Set<number>>()
@@ -55,7 +55,7 @@ function assignRanges(
 }
 
 /** Static members come first. */
-function compareMembers(a: AssignorMember, b: AssignorMember): number {
+function compareMembers(a: ModernAssignorMember, b: ModernAssignorMember): number {
   if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId)
   if (a.instanceId !== null) return -1
   return b.instanceId === null ? compare(a.memberId, b.memberId) : 1

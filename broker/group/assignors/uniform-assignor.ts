@@ -1,5 +1,5 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
-import type { Assignment, Assignor, AssignorMember, GroupSpec } from '../modern/assignment.ts'
+import type { Assignment, Assignor, ModernAssignorMember, GroupSpec } from '../modern/assignment.ts'
 import { assignHeterogeneous } from './heterogeneous-assignment.ts'
 
 /**
@@ -12,7 +12,7 @@ export const uniformAssignor: Assignor = {
 }
 
 interface MemberQuota {
-  readonly member: AssignorMember
+  readonly member: ModernAssignorMember
   readonly assignment: Map<Uuid, Set<number>>
   /** The number of partitions that the member still needs. */
   missing: number
@@ -64,7 +64,7 @@ function unassignedOf(spec: GroupSpec, topicIds: ReadonlySet<Uuid>): [Uuid, numb
 
 /** Returns the partitions that a member keeps, and adds those beyond `most` to `unassigned`. */
 function keptOf(
-  { assignment }: AssignorMember,
+  { assignment }: ModernAssignorMember,
   topicIds: ReadonlySet<Uuid>,
   most: number,
   unassigned: [Uuid, number][],

@@ -6,7 +6,7 @@ import type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from '../../../src/wire/messages/14-sync-group.ts'
-import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
+import type { CoordinatorRecord, CoordinatorResult } from '../../coordinator/outcome.ts'
 import { writeAssignment } from '../embedded-protocol.ts'
 import { readSubscription } from '../../../src/wire/embedded-protocol.ts'
 import type { ShardContext } from '../group.ts'
@@ -46,7 +46,7 @@ export class ClassicMembers {
     this.#dependencies = dependencies
   }
 
-  join(group: ConsumerGroup, join: Join): Outcome<JoinGroupResponse> {
+  join(group: ConsumerGroup, join: Join): CoordinatorResult<JoinGroupResponse> {
     const outcome = this.#join(group, join)
     if (!(outcome instanceof GroupError)) return outcome
     return { records: [], response: joinErrorWith(outcome.errorCode, '') }
@@ -91,7 +91,10 @@ export class ClassicMembers {
   }
 
   /** Returns one result per member. Consumer-protocol members can be removed this way too. */
-  leave(group: ConsumerGroup, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
+  leave(
+    group: ConsumerGroup,
+    leaving: readonly MemberIdentity[],
+  ): CoordinatorResult<MemberResponse[]> {
     const members = new Set<ConsumerMember>()
     const response = leaving.map(({ memberId, groupInstanceId }) => {
       const member = leavingMemberOf(group, memberId, groupInstanceId)
@@ -102,7 +105,7 @@ export class ClassicMembers {
     return { ...this.#dependencies.remover.remove(group, [...members]), response }
   }
 
-  #join(group: ConsumerGroup, join: Join): Outcome<JoinGroupResponse> | GroupError {
+  #join(group: ConsumerGroup, join: Join): CoordinatorResult<JoinGroupResponse> | GroupError {
     const { request, version } = join
     const { groupInstanceId, protocolType, protocols } = request
     const { config, topics } = this.#context
@@ -155,7 +158,7 @@ export class ClassicMembers {
   #joinConsumerGroup(
     update: MemberUpdate,
     subscribed: Subscribed,
-  ): Outcome<JoinGroupResponse> | GroupError {
+  ): CoordinatorResult<JoinGroupResponse> | GroupError {
     const { group, records } = update
     const member = this.#dependencies.updater.assign(update, subscribed)
     if (member instanceof GroupError) return member
@@ -174,7 +177,7 @@ export class ClassicMembers {
   #joinDowngrading(
     update: MemberUpdate,
     { groupEpoch, hasChanged }: Subscribed,
-  ): Outcome<JoinGroupResponse> | GroupError {
+  ): CoordinatorResult<JoinGroupResponse> | GroupError {
     const { group, records } = update
     const replaced = group.staticMember(update.member.instanceId)
     const target = group.targetOf(replaced?.memberId ?? '')

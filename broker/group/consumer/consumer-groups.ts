@@ -5,7 +5,11 @@ import type {
   ConsumerGroupHeartbeatResponse,
 } from '../../../src/wire/messages/68-consumer-group-heartbeat.ts'
 import type { Input } from '../../../src/wire/schema.ts'
-import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../../coordinator/outcome.ts'
+import {
+  NO_OUTCOME,
+  type CoordinatorRecord,
+  type CoordinatorResult,
+} from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
 import type { GroupKind, ShardContext } from '../group.ts'
 import { topicPartitionsOf } from '../modern/assignment.ts'
@@ -73,7 +77,7 @@ export class ConsumerGroups implements GroupKind {
     this.replays = consumerReplays(context.groups, (groupId) => this.#events.emitDeleted(groupId))
   }
 
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     this.#events.onLoaded()
     this.#regexes.onNewTopics()
     for (const group of this.#context.groups.values()) {
@@ -90,7 +94,7 @@ export class ConsumerGroups implements GroupKind {
     this.#regexes.onNewTopics()
   }
 
-  heartbeat(heartbeat: ConsumerHeartbeat): Outcome<HeartbeatResponse> {
+  heartbeat(heartbeat: ConsumerHeartbeat): CoordinatorResult<HeartbeatResponse> {
     const { groupId, memberEpoch } = heartbeat.request
     const before = this.#context.groups.get(groupId)
     const isLeaving = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH
@@ -106,7 +110,10 @@ export class ConsumerGroups implements GroupKind {
   }
 
   /** Adds a step to the outcome that emits the group's new state after the append. */
-  withStateEvent<Result>(groupId: string, outcome: Outcome<Result>): Outcome<Result> {
+  withStateEvent<Result>(
+    groupId: string,
+    outcome: CoordinatorResult<Result>,
+  ): CoordinatorResult<Result> {
     return this.#events.withState(groupId, outcome)
   }
 
@@ -115,7 +122,7 @@ export class ConsumerGroups implements GroupKind {
     clientId,
     clientHost,
     mayDescribe = () => true,
-  }: ConsumerHeartbeat): Outcome<HeartbeatResponse> | GroupError {
+  }: ConsumerHeartbeat): CoordinatorResult<HeartbeatResponse> | GroupError {
     const { groupId, memberEpoch, instanceId, topicPartitions: owned } = request
     const records: CoordinatorRecord[] = []
     const isJoining = memberEpoch === JOIN_EPOCH
@@ -183,7 +190,9 @@ export class ConsumerGroups implements GroupKind {
     }
   }
 
-  #leave(request: ConsumerGroupHeartbeatRequest): Outcome<HeartbeatResponse> | GroupError {
+  #leave(
+    request: ConsumerGroupHeartbeatRequest,
+  ): CoordinatorResult<HeartbeatResponse> | GroupError {
     const { groupId, memberId, memberEpoch, instanceId } = request
     const group = this.#context.groups.get(groupId)
     if (group === undefined) return groupNotFound(`Group ${groupId} not found.`)
@@ -203,7 +212,7 @@ export class ConsumerGroups implements GroupKind {
   }
 
   /** Removes a member that missed a deadline. */
-  #expire(groupId: string, memberId: string, deadline: MemberDeadline): Outcome<never> {
+  #expire(groupId: string, memberId: string, deadline: MemberDeadline): CoordinatorResult<never> {
     const group = this.#context.groups.get(groupId)
     const member = group instanceof ConsumerGroup ? group.members.get(memberId) : undefined
     if (!(group instanceof ConsumerGroup) || member === undefined) return NO_OUTCOME

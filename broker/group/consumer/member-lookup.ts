@@ -12,7 +12,7 @@ import {
 import { fencedEpoch, GroupError, unknownMember } from '../modern/group-error.ts'
 import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
 
-export interface Sender {
+export interface HeartbeatSender {
   readonly memberId: string
   readonly instanceId: string | null
   /** Null for the classic protocol, whose JoinGroup has no epoch. */
@@ -25,7 +25,7 @@ export interface Sender {
 /** Looks up the member that sent a request, or creates it if it is joining. */
 export function senderOf(
   group: ConsumerGroup,
-  sender: Sender,
+  sender: HeartbeatSender,
   records: CoordinatorRecord[],
 ): ConsumerMember | GroupError {
   const { memberId, instanceId, isJoining } = sender
@@ -56,7 +56,7 @@ export function staticMemberOf(
 function staticSenderOf(
   group: ConsumerGroup,
   instanceId: string,
-  sender: Sender,
+  sender: HeartbeatSender,
   records: CoordinatorRecord[],
 ): ConsumerMember | GroupError {
   const { memberId, isJoining } = sender
@@ -98,7 +98,7 @@ function replacementRecords(
  */
 function validateEpoch(
   { memberEpoch, previousMemberEpoch, assigned }: ConsumerMember,
-  { epoch, owned }: Sender,
+  { epoch, owned }: HeartbeatSender,
 ): GroupError | null {
   if (epoch === null || epoch === JOIN_EPOCH || epoch === memberEpoch) return null
   if (epoch === previousMemberEpoch && epoch < memberEpoch && isWithin(owned, assigned)) return null

@@ -1,5 +1,5 @@
 import { assert } from '../../../src/base/assert.ts'
-import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
+import type { CoordinatorRecord, CoordinatorResult } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
 import type { ShardContext } from '../group.ts'
 import type { Rebalance } from '../rebalance.ts'
@@ -33,7 +33,7 @@ export class MemberRemover {
   }
 
   /** Bumps the group epoch, so that the members' partitions are reassigned. */
-  remove(group: ConsumerGroup, members: readonly ConsumerMember[]): Outcome<never> {
+  remove(group: ConsumerGroup, members: readonly ConsumerMember[]): CoordinatorResult<never> {
     const { groupId } = group
     const leaving = new Set(members.map(({ memberId }) => memberId))
     if (leaving.size === 0) return { records: [] }
@@ -66,7 +66,7 @@ export class MemberRemover {
     recorded: readonly string[],
     reason: string | null,
     leaving: Iterable<string> = [],
-  ): Outcome<never> & { readonly records: readonly CoordinatorRecord[] } {
+  ): CoordinatorResult<never> & { readonly records: readonly CoordinatorRecord[] } {
     const { groupId } = group
     const value = downgradedValue(group.groupEpoch, staying, this.#context)
     return {

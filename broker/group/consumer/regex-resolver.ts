@@ -1,7 +1,11 @@
 import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 import { compileRe2, re2Problem } from '../../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../../coordinator/outcome.ts'
+import {
+  NO_OUTCOME,
+  type CoordinatorRecord,
+  type CoordinatorResult,
+} from '../../coordinator/outcome.ts'
 import type { ShardContext } from '../group.ts'
 import { isSameSet } from '../modern/assignment.ts'
 import { ConsumerGroup, topicsOfMembers } from './consumer-group.ts'
@@ -95,7 +99,11 @@ export class RegexResolver {
   }
 
   /** Persists the topics that each regex matches, and bumps the group epoch if they changed. */
-  #resolve(groupId: string, regexes: readonly string[], mayDescribe: TopicFilter): Outcome<never> {
+  #resolve(
+    groupId: string,
+    regexes: readonly string[],
+    mayDescribe: TopicFilter,
+  ): CoordinatorResult<never> {
     const { clock, groups, hashes, topics } = this.#context
     const group = groups.get(groupId)
     if (!(group instanceof ConsumerGroup)) return NO_OUTCOME

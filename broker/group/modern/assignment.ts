@@ -11,7 +11,7 @@ export interface TopicPartitions {
 
 export const NO_ASSIGNMENT: Assignment = new Map()
 
-export interface AssignorMember {
+export interface ModernAssignorMember {
   readonly memberId: string
   readonly instanceId: string | null
   readonly rackId: string | null
@@ -22,7 +22,7 @@ export interface AssignorMember {
 }
 
 export interface GroupSpec {
-  readonly members: readonly AssignorMember[]
+  readonly members: readonly ModernAssignorMember[]
   /** All members subscribe to the same topics. */
   readonly isHomogeneous: boolean
   partitionCount(topicId: Uuid): number

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../coordinator/outcome.ts'
+import type { CoordinatorResult } from '../../coordinator/outcome.ts'
 import type { GroupType, ShardContext } from '../group.ts'
 import type { GroupError } from './group-error.ts'
 
@@ -20,7 +20,10 @@ export class GroupEvents {
   }
 
   /** Adds a step to the outcome that emits the group's new state after the append. */
-  withState<Result>(groupId: string, outcome: Outcome<Result>): Outcome<Result> {
+  withState<Result>(
+    groupId: string,
+    outcome: CoordinatorResult<Result>,
+  ): CoordinatorResult<Result> {
     if (outcome.records.length === 0) return outcome
     const onAppended = (): void => {
       outcome.onAppended?.()

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../coordinator/outcome.ts'
+import type { CoordinatorResult } from '../../coordinator/outcome.ts'
 import type { ShardTimers } from '../../coordinator/timer.ts'
 
 /** The retry backoff of Kafka's coordinator timers. */
@@ -16,7 +16,7 @@ export type FenceMember = (
   groupId: string,
   memberId: string,
   deadline: MemberDeadline,
-) => Outcome<never>
+) => CoordinatorResult<never>
 
 /**
  * The timers of consumer and streams group members. The session timer has the same name as in a

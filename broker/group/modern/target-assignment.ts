@@ -6,7 +6,7 @@ import {
   NO_ASSIGNMENT,
   type Assignment,
   type Assignor,
-  type AssignorMember,
+  type ModernAssignorMember,
 } from './assignment.ts'
 
 export interface TargetMember {
@@ -26,7 +26,7 @@ export function computeTarget(
   isAssignable: (topicId: Uuid, partition: number) => boolean = () => true,
 ): ReadonlyMap<string, Assignment> {
   const resolved = new Map<ReadonlySet<string>, ReadonlySet<Uuid>>()
-  const specs = members.map((member): AssignorMember => {
+  const specs = members.map((member): ModernAssignorMember => {
     const { memberId, instanceId, rackId, assignment, topicNames } = member
     const topicIds = resolved.get(topicNames) ?? idsOf(topicNames, topics)
     resolved.set(topicNames, topicIds)

@@ -1,7 +1,7 @@
 import type { Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
-import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
+import type { CoordinatorRecord, CoordinatorResult } from '../../coordinator/outcome.ts'
 import type { ShardContext } from '../group.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import { recordOf } from '../records.ts'
@@ -49,7 +49,7 @@ export class ShareGroupStates {
     groupId: string,
     topics: readonly TopicPartitions[],
     isInitialized: boolean,
-  ): Outcome<null> {
+  ): CoordinatorResult<null> {
     const group = this.#find(groupId)
     if (group === null) return { records: [], response: null }
     const { initializing, initialized, deleting } = group.statePartitions
@@ -63,7 +63,7 @@ export class ShareGroupStates {
   alter(
     groupId: string,
     topics: readonly AlteredTopic[],
-  ): Outcome<{ readonly problem: ShareGroupError | null; readonly stateEpoch: number }> {
+  ): CoordinatorResult<{ readonly problem: ShareGroupError | null; readonly stateEpoch: number }> {
     const group = this.#context.groups.has(groupId) ? this.#find(groupId) : new ShareGroup(groupId)
     const problem = this.#validateEmptyGroup(groupId, group)
     if (problem !== null || group === null) {
@@ -80,7 +80,10 @@ export class ShareGroupStates {
   }
 
   /** Marks the state of these topics for deletion. Null selects every topic. */
-  beginDeletion(groupId: string, topicNames: readonly string[] | null): Outcome<StateDeletion> {
+  beginDeletion(
+    groupId: string,
+    topicNames: readonly string[] | null,
+  ): CoordinatorResult<StateDeletion> {
     const group = this.#find(groupId)
     const problem = this.#validateEmptyGroup(groupId, group)
     if (problem !== null || group === null) {
@@ -90,7 +93,7 @@ export class ShareGroupStates {
   }
 
   /** Records that the share coordinator has deleted the state of these topics. */
-  endDeletion(groupId: string, topicIds: readonly Uuid[]): Outcome<null> {
+  endDeletion(groupId: string, topicIds: readonly Uuid[]): CoordinatorResult<null> {
     const group = this.#find(groupId)
     if (group === null) return { records: [], response: null }
     const deleting = withoutTopics(group.statePartitions.deleting, topicIds)
@@ -116,7 +119,7 @@ export class ShareGroupStates {
   }
 
   /** Includes topics left over from an earlier, incomplete deletion. */
-  #deleteAll(group: ShareGroup): Outcome<StateDeletion> {
+  #deleteAll(group: ShareGroup): CoordinatorResult<StateDeletion> {
     const { initializing, initialized, deleting } = group.statePartitions
     const left = [...deleting.keys()].flatMap((topicId) => this.#allPartitions(topicId))
     const all = union(union(initialized, initializing), new Map(left))
@@ -128,7 +131,7 @@ export class ShareGroupStates {
     }
   }
 
-  #deleteSome(group: ShareGroup, topicNames: readonly string[]): Outcome<StateDeletion> {
+  #deleteSome(group: ShareGroup, topicNames: readonly string[]): CoordinatorResult<StateDeletion> {
     const { initialized, deleting } = group.statePartitions
     const topics = new Map<Uuid, TrackedTopic>()
     const unknown = new Map<string, ShareGroupError>()

@@ -1,5 +1,5 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { NO_OUTCOME, type Outcome } from '../../coordinator/outcome.ts'
+import { NO_OUTCOME, type CoordinatorResult } from '../../coordinator/outcome.ts'
 import type { GroupKind, ShardContext } from '../group.ts'
 import { assignmentOf } from '../modern/assignment.ts'
 import { shareSessionTimer } from '../modern/member-timers.ts'
@@ -91,7 +91,7 @@ export class ShareGroups implements GroupKind {
   }
 
   /** Every member gets a full session timeout after loading. */
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     for (const group of this.#context.groups.values()) {
       if (!(group instanceof ShareGroup)) continue
       for (const memberId of group.memberIds) this.#watchSession(group.groupId, memberId)
@@ -99,7 +99,7 @@ export class ShareGroups implements GroupKind {
     return NO_OUTCOME
   }
 
-  heartbeat(request: ShareHeartbeat): Outcome<HeartbeatResult> {
+  heartbeat(request: ShareHeartbeat): CoordinatorResult<HeartbeatResult> {
     const { groupId, memberId } = request
     const known = this.#context.groups.get(groupId)
     const isOther = known !== undefined && !(known instanceof ShareGroup)

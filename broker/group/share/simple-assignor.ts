@@ -1,5 +1,5 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
-import type { Assignment, Assignor, AssignorMember, GroupSpec } from '../modern/assignment.ts'
+import type { Assignment, Assignor, ModernAssignorMember, GroupSpec } from '../modern/assignment.ts'
 
 interface TopicPartition {
   readonly topicId: Uuid
@@ -39,7 +39,7 @@ function assignable(spec: GroupSpec, topicId: Uuid): TopicPartition[] {
 }
 
 function distribute(
-  members: readonly AssignorMember[],
+  members: readonly ModernAssignorMember[],
   partitions: readonly TopicPartition[],
   shares: Shares,
 ): void {

@@ -5,7 +5,7 @@ import { PartitionCounts } from './partition-counts.ts'
 import {
   inputTopicsOf,
   sortedSubtopologies,
-  type InternalTopic,
+  type TopologyTopic,
   type Subtopology,
   type Topology,
 } from './topology.ts'
@@ -24,7 +24,7 @@ export interface ConfiguredTopology {
   /** Sorted by ID. Empty unless the topology is ready. */
   readonly subtopologies: readonly ConfiguredSubtopology[]
   /** The internal topics to create. */
-  readonly missingTopics: readonly InternalTopic[]
+  readonly missingTopics: readonly TopologyTopic[]
 }
 
 /** The conditions that a StreamsGroupHeartbeat response reports without failing. */
@@ -54,7 +54,7 @@ export function configureTopology(
   const notReady = (
     statusCode: Status['statusCode'],
     statusDetail: string,
-    missingTopics: readonly InternalTopic[] = [],
+    missingTopics: readonly TopologyTopic[] = [],
   ): ConfiguredTopology => {
     return { metadataHash, problem: { statusCode, statusDetail }, subtopologies: [], missingTopics }
   }
@@ -103,7 +103,7 @@ function withCounts(subtopology: Subtopology, counts: PartitionCounts): Configur
   }
 }
 
-function internalTopicsOf(subtopologies: readonly Subtopology[]): readonly InternalTopic[] {
+function internalTopicsOf(subtopologies: readonly Subtopology[]): readonly TopologyTopic[] {
   const all = subtopologies.flatMap((each) => [
     ...each.repartitionSourceTopics,
     ...each.stateChangelogTopics,
@@ -111,7 +111,7 @@ function internalTopicsOf(subtopologies: readonly Subtopology[]): readonly Inter
   return [...new Map(all.map((topic) => [topic.name, topic])).values()]
 }
 
-function findMismatch(internal: readonly InternalTopic[], topics: TopicDirectory): string | null {
+function findMismatch(internal: readonly TopologyTopic[], topics: TopicDirectory): string | null {
   for (const { name, partitions } of internal) {
     const found = topics.byName(name)?.partitionCount ?? partitions
     if (found === partitions) continue

@@ -1,6 +1,6 @@
 import { NO_TASKS, taskKey, type Task, type TaskId, type TaskRole, type Tasks } from './tasks.ts'
 
-export interface AssignorMember {
+export interface StreamsAssignorMember {
   readonly memberId: string
   readonly processId: string
   /** The member's previous target assignment. */
@@ -31,7 +31,7 @@ interface Candidate {
  * that limit a task stays with its member, or else moves to a member that has its standby.
  */
 export function assignTasks(
-  members: readonly AssignorMember[],
+  members: readonly StreamsAssignorMember[],
   subtopologies: readonly AssignorSubtopology[],
   standbyReplicas: number,
 ): ReadonlyMap<string, Tasks> {
@@ -55,7 +55,7 @@ class TaskAssignment {
   #share = 0
   #extras = 0
 
-  constructor(members: readonly AssignorMember[]) {
+  constructor(members: readonly StreamsAssignorMember[]) {
     // Ties go to the lowest ID, so that the result does not depend on the order of joins or replay.
     const sorted = members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
     for (const { memberId, processId, previous } of sorted) {

@@ -14,7 +14,7 @@ import { taskLists, type TaskIds } from './tasks.ts'
 import {
   inputTopicsOf,
   sortedSubtopologies,
-  type InternalTopic,
+  type TopologyTopic,
   type Subtopology,
 } from './topology.ts'
 
@@ -85,6 +85,6 @@ function describeSubtopology(subtopology: Subtopology): Input<DescribedSubtopolo
   }
 }
 
-function byName(a: InternalTopic, b: InternalTopic): number {
+function byName(a: TopologyTopic, b: TopologyTopic): number {
   return a.name < b.name ? -1 : 1
 }

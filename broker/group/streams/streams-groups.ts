@@ -1,5 +1,5 @@
 import type { StreamsGroupHeartbeatRequest } from '../../../src/wire/messages/88-streams-group-heartbeat.ts'
-import { NO_OUTCOME, type Outcome } from '../../coordinator/outcome.ts'
+import { NO_OUTCOME, type CoordinatorResult } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
 import type { GroupKind, ShardContext } from '../group.ts'
 import { GroupError, groupNotFound, unknownMember } from '../modern/group-error.ts'
@@ -18,7 +18,7 @@ import type { StreamsMember } from './streams-member.ts'
 import { groupEpochRecord, memberTombstones } from './streams-records.ts'
 import { streamsReplays } from './streams-replay.ts'
 
-type HeartbeatOutcome = Outcome<StreamsHeartbeatResult>
+type HeartbeatOutcome = CoordinatorResult<StreamsHeartbeatResult>
 
 /** Manages the streams groups (KIP-1071) of one shard. */
 export class StreamsGroups implements GroupKind {
@@ -42,7 +42,7 @@ export class StreamsGroups implements GroupKind {
   }
 
   /** Every member gets its full timeouts after loading. */
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     this.#events.onLoaded()
     for (const group of this.#context.groups.values()) {
       if (!(group instanceof StreamsGroup)) continue
@@ -112,7 +112,7 @@ export class StreamsGroups implements GroupKind {
   }
 
   /** Bumps the group epoch, so that the member's tasks are reassigned. */
-  #remove(group: StreamsGroup, memberId: string): Outcome<never> {
+  #remove(group: StreamsGroup, memberId: string): CoordinatorResult<never> {
     const { groupId, groupEpoch } = group
     return {
       records: [
@@ -123,7 +123,7 @@ export class StreamsGroups implements GroupKind {
     }
   }
 
-  #expire(groupId: string, memberId: string, deadline: MemberDeadline): Outcome<never> {
+  #expire(groupId: string, memberId: string, deadline: MemberDeadline): CoordinatorResult<never> {
     const group = this.#groups.find(groupId)
     if (group?.members.has(memberId) !== true) return NO_OUTCOME
     const fields = { group: groupId, member: memberId, reason: deadline }
@@ -144,7 +144,7 @@ export class StreamsGroups implements GroupKind {
   }
 
   /** If this cannot assign the tasks yet, a later heartbeat does. */
-  #assignAfterDelay(groupId: string): Outcome<never> {
+  #assignAfterDelay(groupId: string): CoordinatorResult<never> {
     const { clock, settingOf } = this.#context
     const group = this.#groups.find(groupId)
     if (group === null || group.isEmpty) return NO_OUTCOME

@@ -31,7 +31,7 @@ import {
 } from './streams-records.ts'
 import { invalidRequest, ownedTasksOf, validateOwnedTasks } from './streams-request.ts'
 import { isSameTasks, NO_TASKS, taskLists, type Tasks } from './tasks.ts'
-import { isSameTopology, requiredTopicsOf, type InternalTopic, type Topology } from './topology.ts'
+import { isSameTopology, requiredTopicsOf, type TopologyTopic, type Topology } from './topology.ts'
 
 export interface StreamsHeartbeat {
   readonly clientId: string
@@ -42,7 +42,7 @@ export interface StreamsHeartbeat {
 export interface StreamsHeartbeatResult {
   readonly response: Input<StreamsGroupHeartbeatResponse>
   /** The internal topics that the caller must create on behalf of the client. */
-  readonly missingTopics?: readonly InternalTopic[]
+  readonly missingTopics?: readonly TopologyTopic[]
 }
 
 export interface AcceptedHeartbeat {

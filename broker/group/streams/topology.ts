@@ -8,12 +8,12 @@ import type {
 export type Topology = StreamsGroupTopologyValue
 export type Subtopology = SubtopologyValue
 /** A repartition or changelog topic. A partition count or replication factor of 0 is undefined. */
-export type InternalTopic = StreamsGroupTopologyValueTopicInfo
+export type TopologyTopic = StreamsGroupTopologyValueTopicInfo
 
 /** The topics that a subtopology's tasks consume. */
 export function inputTopicsOf(subtopology: {
   readonly sourceTopics: readonly string[]
-  readonly repartitionSourceTopics: readonly InternalTopic[]
+  readonly repartitionSourceTopics: readonly TopologyTopic[]
 }): readonly string[] {
   return [...subtopology.sourceTopics, ...namesOf(subtopology.repartitionSourceTopics)]
 }

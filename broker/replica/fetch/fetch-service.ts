@@ -1,7 +1,7 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { READ_COST_BYTES, WorkBudget, type Sliced } from '../../log/work-budget.ts'
-import type { Lookup, HostedPartitions } from '../hosted-partitions.ts'
+import type { PartitionLookup, HostedPartitions } from '../hosted-partitions.ts'
 import type { PartitionLifecycle } from '../partition-lifecycle.ts'
 import type { Partition } from '../partition.ts'
 import type { Purgatory } from '../purgatory.ts'
@@ -198,7 +198,7 @@ export class FetchService {
     })
   }
 
-  #find({ topic, partition, topicId }: FetchEntry): Lookup {
+  #find({ topic, partition, topicId }: FetchEntry): PartitionLookup {
     return this.#options.hosted.find(topic, partition, topicId)
   }
 

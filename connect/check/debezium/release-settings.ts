@@ -5,7 +5,7 @@ import { javaHash } from '../../../src/base/java-hash.ts'
 import type { Redactor } from '../../../src/base/redaction.ts'
 import { splitList } from '../../../src/base/split-list.ts'
 import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
-import type { FindingKind, Findings } from '../findings.ts'
+import type { FindingKind, ConnectorFindings } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
 import { consequenceOf, isHarmless, isInert, isSameValue, isSuperseded } from '../setting-harm.ts'
 import {
@@ -30,7 +30,7 @@ export interface ReleaseContext {
   readonly settings: Properties
   /** The settings that the user's jar defines. */
   readonly declared: ReadonlySet<string>
-  readonly findings: Findings
+  readonly findings: ConnectorFindings
   readonly redactor: Redactor
 }
 

@@ -1,7 +1,7 @@
 // Validates a connector's settings, as the user wrote them, with the plugins in the user's jars.
 import { messageOf } from '../../../src/base/errors.ts'
 import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
-import { VersionRange } from '../../config/version-range.ts'
+import { PluginVersionRange } from '../../config/version-range.ts'
 import { Plugins, simpleName } from '../../plugins/plugins.ts'
 import { classSettings, versionSetting, type ResolvedConnector } from '../checked-connector.ts'
 import type { FindingKind } from '../findings.ts'
@@ -115,7 +115,7 @@ class JarValidation {
     const name = versionSetting(this.use)
     const wanted = this.#connector.properties[name] ?? null
     try {
-      const range = VersionRange.parse(hasPlaceholder(wanted ?? '') ? null : wanted)
+      const range = PluginVersionRange.parse(hasPlaceholder(wanted ?? '') ? null : wanted)
       const found = all.find(({ version }) => range?.includes(version ?? 'undefined') ?? true)
       if (found !== undefined) return found
       const versions = all.map(({ version }) => version ?? 'undefined').join(', ')

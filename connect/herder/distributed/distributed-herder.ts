@@ -14,13 +14,13 @@ import type { ConnectorState, RestartRequest } from '../../store/config-state.ts
 import type {
   ConnectorInfo,
   ConnectorReport,
-  Health,
+  WorkerHealth,
   Herder,
   RequestSignature,
   TaskConfig,
 } from '../herder.ts'
 import { restartPlan } from '../restart-plan.ts'
-import type { Stage } from '../stage.ts'
+import type { HerderStage } from '../stage.ts'
 import { HerderComponents, type DistributedHerderOptions } from './herder-components.ts'
 import type { ConnectorOffset } from '../../store/offset-records.ts'
 
@@ -116,11 +116,11 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     return [...super.metrics(), ...rebalances.all(last)]
   }
 
-  stage(): Stage {
+  stage(): HerderStage {
     return this.#components.stages.current
   }
 
-  async health(): Promise<Health> {
+  async health(): Promise<WorkerHealth> {
     if (!this.#isStarted) return { status: 'starting', message: 'Worker is still starting up.' }
     const probe = this.#components.loop.queue.add(() => undefined)
     return healthOf(await settlesWithin(this.#options.clock, HEALTH_TIMEOUT_MS, probe))

@@ -17,7 +17,7 @@ import {
   ConnectProtocol,
   decodeAssignment,
   encodeMetadata,
-  type Assignment,
+  type WorkerAssignment,
   type ProtocolName,
   type ProtocolVersion,
 } from './group-protocol.ts'
@@ -73,7 +73,7 @@ export class GroupMembership {
   readonly #member: GroupMember
   readonly #leader: GroupLeader
   /** The cumulative assignment: everything assigned so far and not revoked. */
-  #assignment: Assignment | null = null
+  #assignment: WorkerAssignment | null = null
   #version: ProtocolVersion
   #lastGeneration = -1
   #unreachableTimer: Timer | null = null

@@ -18,7 +18,7 @@ export type ProtocolVersion = (typeof ConnectProtocol)[ProtocolName]
 export const AssignmentError = { NONE: 0, CONFIG_MISMATCH: 1 } as const
 
 /** The assignment that a worker receives in SyncGroup. */
-export interface Assignment {
+export interface WorkerAssignment {
   /** An `AssignmentError`. */
   readonly error: number
   readonly leader: string
@@ -38,7 +38,7 @@ export interface WorkerMetadata {
   readonly url: string
   readonly configOffset: number
   /** The worker's current assignment. Version 0 omits it. */
-  readonly assignment: Assignment | null
+  readonly assignment: WorkerAssignment | null
 }
 
 export function encodeMetadata(version: ProtocolVersion, metadata: WorkerMetadata): Buffer {
@@ -64,7 +64,7 @@ export function decodeMetadata(bytes: Buffer): WorkerMetadata {
   return { url, configOffset, assignment: hasAssignment ? decodeAssignment(allocation) : null }
 }
 
-export function encodeAssignment(version: ProtocolVersion, assignment: Assignment): Buffer {
+export function encodeAssignment(version: ProtocolVersion, assignment: WorkerAssignment): Buffer {
   const writer = new Writer()
   writer.int16(version)
   writer.int16(assignment.error)
@@ -80,7 +80,7 @@ export function encodeAssignment(version: ProtocolVersion, assignment: Assignmen
 }
 
 /** Ignores fields added by newer versions. Throws `WireError`. */
-export function decodeAssignment(bytes: Buffer): Assignment {
+export function decodeAssignment(bytes: Buffer): WorkerAssignment {
   const reader = new Reader(bytes)
   const version = versionOf(reader)
   return {

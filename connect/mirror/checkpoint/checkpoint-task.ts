@@ -12,7 +12,7 @@ import { checkpointIntervalMs, groupSyncIntervalMs } from '../flow.ts'
 import { forEach } from '../for-each.ts'
 import { LatencyStat } from '../latency-stat.ts'
 import { encodeCheckpoint, internalRecord, type Checkpoint } from '../records.ts'
-import { SessionUser, type Session } from '../session.ts'
+import { SessionUser, type MirrorSession } from '../session.ts'
 import { checkpointSettings } from '../settings.ts'
 import { Checkpointer } from './checkpointer.ts'
 import { syncGroupOffsets } from './group-offset-sync.ts'
@@ -22,7 +22,7 @@ const GROUP = 'MirrorCheckpointConnector'
 const MAX_POLL_MS = 1000
 
 interface Started {
-  readonly session: Session
+  readonly session: MirrorSession
   readonly signal: AbortSignal
   readonly checkpointer: Checkpointer
   readonly intervalMs: number

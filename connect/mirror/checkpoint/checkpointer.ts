@@ -3,7 +3,7 @@ import type { KafkaTopicLog } from '../../../src/client/topic-log/topic-log.ts'
 import { offsetSyncsLocation, policyOf } from '../flow.ts'
 import { decodeOffsetSync, type Checkpoint } from '../records.ts'
 import type { ReplicationPolicy } from '../replication-policy.ts'
-import type { Session } from '../session.ts'
+import type { MirrorSession } from '../session.ts'
 import type { CheckpointValues } from '../settings.ts'
 import { CheckpointStore, readCheckpoints } from './checkpoint-store.ts'
 import { openInternalLog } from './internal-log.ts'
@@ -13,7 +13,7 @@ import { SourceGroups } from './source-groups.ts'
 /** Turns the committed offsets of some groups into checkpoints. */
 export class Checkpointer {
   readonly topic: string
-  readonly #session: Session
+  readonly #session: MirrorSession
   readonly #values: CheckpointValues
   readonly #groups: readonly string[]
   readonly #policy: ReplicationPolicy
@@ -22,7 +22,7 @@ export class Checkpointer {
   #syncs = new OffsetSyncStore()
   #syncLog: KafkaTopicLog | null = null
 
-  constructor(session: Session, values: CheckpointValues, groups: readonly string[]) {
+  constructor(session: MirrorSession, values: CheckpointValues, groups: readonly string[]) {
     this.#session = session
     this.#values = values
     this.#groups = groups

@@ -5,7 +5,7 @@ import type { Properties } from '../../api/plugin-types.ts'
 import { connectorSettings } from '../../config/connector-settings.ts'
 import { BYTE_ARRAY_CONVERTER } from '../../runtime/task-plugins.ts'
 import { checkpointSettings, heartbeatSettings, PACKAGE, sourceSettings } from '../settings.ts'
-import { flowName, type Flow } from './flows.ts'
+import { flowName, type ClusterPair } from './flows.ts'
 
 const CONNECTOR_SETTINGS = {
   MirrorSourceConnector: sourceSettings,
@@ -63,7 +63,7 @@ export function isConnectionSetting(name: string): boolean {
 }
 
 /** The config of the worker that runs a flow. It belongs to the flow's target cluster. */
-export function workerConfig(properties: Properties, flow: Flow): Properties {
+export function workerConfig(properties: Properties, flow: ClusterPair): Properties {
   const { source, target } = flow
   return {
     'client.id': flowName(flow),
@@ -80,7 +80,7 @@ export function workerConfig(properties: Properties, flow: Flow): Properties {
 /** The config of one of a flow's connectors. Config provider references stay unresolved. */
 export function connectorConfig(
   properties: Properties,
-  flow: Flow,
+  flow: ClusterPair,
   connector: ConnectorName,
 ): Properties {
   return {

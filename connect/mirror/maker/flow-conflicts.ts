@@ -2,12 +2,12 @@
 import { ConfigError } from '../../../src/base/errors.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { offsetSyncsLocation } from '../flow.ts'
-import { isIdentity, sourceSettings, type SourceValues } from '../settings.ts'
+import { isIdentity, sourceSettings, type MirrorSourceValues } from '../settings.ts'
 import { connectorConfig } from './flow-configs.ts'
-import { flowName, selectFlows, type Flow } from './flows.ts'
+import { flowName, selectFlows, type ClusterPair } from './flows.ts'
 
-interface EnabledFlow extends Flow {
-  readonly values: SourceValues
+interface EnabledFlow extends ClusterPair {
+  readonly values: MirrorSourceValues
 }
 
 /** Returns warnings about all flows of the file, including those that other nodes run. */
@@ -70,7 +70,7 @@ function findIdentityLoop(flows: readonly EnabledFlow[]): readonly string[] {
 }
 
 /** Repeatedly drops the flows that have no predecessor or no successor. */
-function onCycles(flows: readonly Flow[]): readonly Flow[] {
+function onCycles(flows: readonly ClusterPair[]): readonly ClusterPair[] {
   const linked = flows.filter(
     ({ source, target }) =>
       flows.some((next) => next.source === target) && flows.some((last) => last.target === source),

@@ -3,7 +3,7 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { parseDistributedConfig } from '../../config/worker-config.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
-import { clientSettings, type Side } from '../client-settings.ts'
+import { clientSettings, type FlowSide } from '../client-settings.ts'
 import { offsetSyncsLocation, policyOf } from '../flow.ts'
 import { HEARTBEATS_TOPIC } from '../replication-policy.ts'
 import {
@@ -12,11 +12,11 @@ import {
   sourceSettings,
   type CheckpointValues,
   type HeartbeatValues,
-  type SourceValues,
+  type MirrorSourceValues,
 } from '../settings.ts'
 import type { FactorUse } from './cluster-probe.ts'
 import { connectorConfig, workerConfig, type ConnectorName } from './flow-configs.ts'
-import { flowName, isTrue, unlessInvalid, type Flow } from './flows.ts'
+import { flowName, isTrue, unlessInvalid, type ClusterPair } from './flows.ts'
 
 /** What a flow needs from one of its clusters. */
 export interface ClusterNeeds {
@@ -25,7 +25,7 @@ export interface ClusterNeeds {
 }
 
 /** A flow's validated configs. They keep their config provider references. */
-export interface FlowPlan extends Flow {
+export interface FlowPlan extends ClusterPair {
   readonly isEnabled: boolean
   readonly worker: Properties
   /** Null for a connector that the settings turn off, and whose validation would therefore fail. */
@@ -42,13 +42,17 @@ export interface FlowPlan extends Flow {
 
 /** Null for a connector that is invalid or turned off. */
 interface ConnectorValues {
-  readonly source: SourceValues | null
+  readonly source: MirrorSourceValues | null
   readonly heartbeat: HeartbeatValues | null
   readonly checkpoint: CheckpointValues | null
 }
 
 /** `resolved` is `properties` with the values of config providers. Throws `ConfigError`. */
-export function planFlow(properties: Properties, resolved: Properties, flow: Flow): FlowPlan {
+export function planFlow(
+  properties: Properties,
+  resolved: Properties,
+  flow: ClusterPair,
+): FlowPlan {
   const worker = workerConfig(resolved, flow)
   const connector = connectorConfig(resolved, flow, 'MirrorSourceConnector')
   const targetAdmin = internalClientSettings('admin', worker, 'probe')
@@ -83,7 +87,8 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
   const source = isEnabled ? values.source : null
   const syncs = source?.['emit.offset-syncs.enabled'] === true ? offsetSyncsLocation(source) : null
   const factors = [...storageFactors(storage), ...connectorFactors(values, syncs)]
-  const factorsOn = (side: Side): readonly FactorUse[] => factors.filter((use) => use.side === side)
+  const factorsOn = (side: FlowSide): readonly FactorUse[] =>
+    factors.filter((use) => use.side === side)
   const configOf = (name: ConnectorName): Properties => connectorConfig(properties, flow, name)
   return {
     ...flow,
@@ -105,7 +110,7 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
   }
 }
 
-function inFlow<T>(flow: Flow, read: () => T): T {
+function inFlow<T>(flow: ClusterPair, read: () => T): T {
   try {
     return read()
   } catch (error) {
@@ -120,7 +125,7 @@ function requireServers(admin: Properties, alias: string): void {
 }
 
 function findWarnings(
-  source: SourceValues,
+  source: MirrorSourceValues,
   hasCheckpoints: boolean,
   config: Properties,
 ): readonly string[] {
@@ -140,7 +145,7 @@ function findWarnings(
   return warnings
 }
 
-type PlacedFactor = FactorUse & { readonly side: Side }
+type PlacedFactor = FactorUse & { readonly side: FlowSide }
 
 function storageFactors(worker: Config): readonly PlacedFactor[] {
   return ['config', 'offset', 'status'].map((storage) => {
@@ -152,7 +157,7 @@ function storageFactors(worker: Config): readonly PlacedFactor[] {
 
 function connectorFactors(
   { source, heartbeat, checkpoint }: ConnectorValues,
-  syncs: { readonly side: Side; readonly topic: string } | null,
+  syncs: { readonly side: FlowSide; readonly topic: string } | null,
 ): readonly PlacedFactor[] {
   const all = { ...checkpoint, ...heartbeat, ...source }
   const alias = all['source.cluster.alias'] ?? ''

@@ -19,7 +19,7 @@ import { sleep } from '../../runtime/waiting.ts'
 import { ClusterProbe } from './cluster-probe.ts'
 import { CONNECTOR_NAMES, type ConnectorName } from './flow-configs.ts'
 import type { FlowPlan } from './flow-plan.ts'
-import { flowName, type Flow, type MistakeHandler } from './flows.ts'
+import { flowName, type ClusterPair, type MistakeHandler } from './flows.ts'
 import { checkFactors } from './replication-factors.ts'
 
 const RETRY_MS = 5000
@@ -27,7 +27,7 @@ const RETRY_MS = 5000
 export type FlowHerder = DistributedWorker['herder']
 
 /** A flow on one node of a dedicated MirrorMaker cluster. */
-export interface MirrorFlow extends Flow {
+export interface MirrorFlow extends ClusterPair {
   /** False if the flow only emits heartbeats, or the config of its source connector is invalid. */
   readonly isEnabled: boolean
   /** The config of the flow's MirrorSourceConnector, with its config provider references. */

@@ -8,12 +8,12 @@ const ARROW = '->'
 const SECURITY_NAME = /\.(security\.protocol|ssl\.|sasl\.)/
 
 /** An ordered pair of cluster aliases. */
-export interface Flow {
+export interface ClusterPair {
   readonly source: string
   readonly target: string
 }
 
-export function flowName({ source, target }: Flow): string {
+export function flowName({ source, target }: ClusterPair): string {
   return `${source}${ARROW}${target}`
 }
 
@@ -102,7 +102,7 @@ export function clusterAliases(properties: Properties): readonly string[] {
 export function parseFlowKey(
   key: string,
   aliases: readonly string[],
-): { readonly flow: Flow; readonly name: string } | null {
+): { readonly flow: ClusterPair; readonly name: string } | null {
   const at = key.indexOf(ARROW)
   if (at < 0) return null
   const [source, rest] = [key.slice(0, at), key.slice(at + ARROW.length)]
@@ -129,7 +129,7 @@ export function leadingAlias(key: string, aliases: readonly string[]): string | 
 export function selectFlows(
   properties: Properties,
   targets: readonly string[] = [],
-): readonly Flow[] {
+): readonly ClusterPair[] {
   const aliases = clusterAliases(properties)
   const unknown = targets.find((target) => !aliases.includes(target))
   if (unknown !== undefined) throw unknownAlias('--clusters', unknown, aliases)

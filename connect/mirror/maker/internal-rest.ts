@@ -8,7 +8,7 @@ import { parseRestConfig } from '../../config/worker-config.ts'
 import type { Herder, InterWorkerClient, RestAddress, RestApi } from '../../index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../rest/index.ts'
 import { pick } from './flow-configs.ts'
-import { booleanSetting, flowName, type Flow } from './flows.ts'
+import { booleanSetting, flowName, type ClusterPair } from './flows.ts'
 
 export const INTERNAL_REST = 'dedicated.mode.enable.internal.rest'
 /** The URL that Apache's nodes advertise when they have no REST server. */
@@ -60,7 +60,7 @@ export class InternalRest {
   }
 
   /** A flow's part of the server. Worker IDs have the same form as Apache's. */
-  apiOf(flow: Flow, random: Random): RestApi {
+  apiOf(flow: ClusterPair, random: Random): RestApi {
     const name = flowName(flow)
     const workerId =
       this.#address === null
@@ -73,7 +73,7 @@ export class InternalRest {
     }
   }
 
-  clientOf({ source, target }: Flow): InterWorkerClient {
+  clientOf({ source, target }: ClusterPair): InterWorkerClient {
     const client = new HttpInterWorkerClient(this.#settings, [source, target])
     const checked = (leaderUrl: string): string => {
       if (this.#server !== null && leaderUrl !== NO_URL) return leaderUrl

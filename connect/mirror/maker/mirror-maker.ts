@@ -18,17 +18,17 @@ import {
   flowName,
   rejectMistake,
   selectFlows,
-  type Flow,
+  type ClusterPair,
   type MistakeHandler,
 } from './flows.ts'
 import { InternalRest } from './internal-rest.ts'
 import { findUnusedSettings, isCoveredByFileCheck } from './unused-settings.ts'
 
 export type { MirrorFlow } from './flow-worker.ts'
-export { flowName, type Flow } from './flows.ts'
+export { flowName, type ClusterPair } from './flows.ts'
 
 /** `flow` is null for an event about the file or the internal REST server. */
-type FlowEventListener = (event: WorkerEvent, flow: Flow | null) => void
+type FlowEventListener = (event: WorkerEvent, flow: ClusterPair | null) => void
 
 export interface MirrorMakerOptions {
   /** The contents of mm2.properties. */
@@ -36,7 +36,7 @@ export interface MirrorMakerOptions {
   /** Runs only the flows into these clusters. Default: all flows. */
   readonly clusters?: readonly string[]
   /** Called once for each flow. */
-  readonly ports: (flow: Flow) => ClientPorts
+  readonly ports: (flow: ClusterPair) => ClientPorts
   /**
    * What happens if a cluster does not respond at startup. `fail` (the default) rejects. `retry`
    * warns, and starts the flows into that cluster when it responds. It rejects only if no enabled
@@ -86,7 +86,7 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Mir
 async function startNode(options: MirrorMakerOptions, redactor: Redactor): Promise<MirrorMaker> {
   const { properties, bundled = { plugins: mirrorPlugins, modules: [] }, plugins = [] } = options
   const loggers = new Loggers(new NodeClock(), options.logLevel)
-  const emitterOf = (flow: Flow | null): WorkerEventListener =>
+  const emitterOf = (flow: ClusterPair | null): WorkerEventListener =>
     loggers.filter(
       redactEvents(redactor, (event) => options.onEvent?.(event, flow)),
       redactEvents(redactor, (event) => options.onSuppressedEvent?.(event, flow)),

@@ -21,7 +21,7 @@ import {
   isTrue,
   leadingAlias,
   parseFlowKey,
-  type Flow,
+  type ClusterPair,
 } from './flows.ts'
 import { INTERNAL_REST, isRestSetting, REST_NAMES } from './internal-rest.ts'
 import { checkMirrorRestriction, findUnusedSecurity } from './mirror-restrictions.ts'
@@ -79,7 +79,7 @@ export function findUnusedSettings(properties: Properties): readonly UnusedSetti
   const aliases = clusterAliases(properties)
   const [first = '', second = ''] = aliases
   const flows = Object.keys(properties).flatMap((key) => parseFlowKey(key, aliases)?.flow ?? [])
-  const isEnabled = (flow: Flow): boolean =>
+  const isEnabled = (flow: ClusterPair): boolean =>
     isTrue(properties[`${flowName(flow)}.enabled`] ?? properties['enabled'])
   // Suggestions refer to a flow that the file uses.
   const example = flows.find(isEnabled) ?? { source: first, target: second }
@@ -114,7 +114,11 @@ export function isCoveredByFileCheck({ kind, setting = '' }: WorkerEvent): boole
   return kind === 'setting.unknown' && !/^(transforms|predicates)\./.test(setting)
 }
 
-function checkTopKey(key: string, example: Flow, properties: Properties): UnusedSetting | null {
+function checkTopKey(
+  key: string,
+  example: ClusterPair,
+  properties: Properties,
+): UnusedSetting | null {
   if (isRestSetting(key) && !booleanSetting(properties, INTERNAL_REST, false)) {
     return ignored(`${key} has no effect without ${INTERNAL_REST}=true`)
   }
@@ -144,7 +148,7 @@ function checkTopKey(key: string, example: Flow, properties: Properties): Unused
   return unknown(key, '', [...TOP, ...prefixed])
 }
 
-function checkClusterKey(key: string, alias: string, example: Flow): UnusedSetting | null {
+function checkClusterKey(key: string, alias: string, example: ClusterPair): UnusedSetting | null {
   const name = key.slice(alias.length + 1)
   if (clientScoped(name) !== name) {
     const text = `${key} does not apply to mirrored records. Name the client, as in ${alias}.${clientScoped(name)}`
@@ -159,7 +163,7 @@ function checkClusterKey(key: string, alias: string, example: Flow): UnusedSetti
   return unknown(key, `${alias}.`, CLUSTER_CLIENT.test(name) ? PREFIXED_CLIENT : CLUSTER)
 }
 
-function checkFlowKey(key: string, name: string, flow: Flow): UnusedSetting | null {
+function checkFlowKey(key: string, name: string, flow: ClusterPair): UnusedSetting | null {
   if (/^(target\.)?producer\.(?!override\.)/.test(name) && isFlowSetting(name)) {
     const setting = name.slice(name.indexOf('producer.') + 'producer.'.length)
     if (setting === 'client.id' || isConnectionSetting(setting)) return null
@@ -188,7 +192,7 @@ function checkFlowKey(key: string, name: string, flow: Flow): UnusedSetting | nu
 function findForgottenFlows(
   properties: Properties,
   aliases: readonly string[],
-  disabled: readonly Flow[],
+  disabled: readonly ClusterPair[],
 ): readonly UnusedSetting[] {
   const forgotten = Object.keys(properties).flatMap((key) => {
     const found = parseFlowKey(key, aliases)

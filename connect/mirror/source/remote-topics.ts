@@ -6,8 +6,8 @@ import type { ClusterClients } from '../cluster-clients.ts'
 import { policyOf, replicatedTopics, type NameFilter } from '../flow.ts'
 import { forEach } from '../for-each.ts'
 import type { ReplicationPolicy } from '../replication-policy.ts'
-import type { Session } from '../session.ts'
-import type { SourceValues } from '../settings.ts'
+import type { MirrorSession } from '../session.ts'
+import type { MirrorSourceValues } from '../settings.ts'
 import { syncTopicAcls } from './topic-acls.ts'
 import { TopicConfigs } from './topic-configs.ts'
 
@@ -24,14 +24,14 @@ export class RemoteTopics {
   /** The source topics whose ID has changed since the connector first saw them. */
   readonly recreated = new Set<string>()
   readonly #topicIds = new Map<string, string>()
-  readonly #session: Session
+  readonly #session: MirrorSession
   readonly #replicationFactor: number
   readonly #policy: ReplicationPolicy
   #isReplicated: NameFilter
   readonly #remoteTopicOf: (topic: string) => string
   readonly #configs: TopicConfigs
 
-  constructor(session: Session, values: SourceValues) {
+  constructor(session: MirrorSession, values: MirrorSourceValues) {
     const policy = policyOf(values)
     this.#session = session
     this.#policy = policy

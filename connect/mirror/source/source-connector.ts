@@ -3,8 +3,8 @@ import type { ConnectorContext, Properties } from '../../api/plugin-types.ts'
 import { hasErrorCode } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { intervalMs, offsetSyncsLocation, spread } from '../flow.ts'
-import { SessionUser, type Session } from '../session.ts'
-import { sourceSettings, type SourceValues } from '../settings.ts'
+import { SessionUser, type MirrorSession } from '../session.ts'
+import { sourceSettings, type MirrorSourceValues } from '../settings.ts'
 import { RemoteTopics } from './remote-topics.ts'
 
 /** Maintains the remote topics, and divides their partitions among the tasks. */
@@ -49,8 +49,8 @@ export class MirrorSourceConnector extends SessionUser implements TaskPlanner {
 }
 
 function schedule(
-  session: Session,
-  values: SourceValues,
+  session: MirrorSession,
+  values: MirrorSourceValues,
   topics: RemoteTopics,
   context: ConnectorContext,
   isIncomplete: boolean,

@@ -15,8 +15,8 @@ import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-
 import type { Consumer, ConsumerRecord } from '../../../src/client/index.ts'
 import { offsetSyncsLocation, policyOf } from '../flow.ts'
 import { encodeOffsetSync } from '../records.ts'
-import { SessionUser, type Session } from '../session.ts'
-import { sourceSettings, type SourceValues } from '../settings.ts'
+import { SessionUser, type MirrorSession } from '../session.ts'
+import { sourceSettings, type MirrorSourceValues } from '../settings.ts'
 import { MirroredPartition } from './mirrored-partition.ts'
 import { OffsetSyncWriter } from './offset-sync-writer.ts'
 
@@ -26,7 +26,7 @@ const POSITION_REFRESH_MS = 100
 const FINAL_SYNC_MS = 500
 
 interface Started {
-  readonly session: Session
+  readonly session: MirrorSession
   readonly context: SourceTaskContext
   readonly consumer: Consumer
   readonly pollTimeoutMs: number
@@ -200,7 +200,7 @@ function parsePartition(text: string): TopicPartition {
   throw new ConnectError(`task.assigned.partitions has "${text}", expected TOPIC-PARTITION`)
 }
 
-function openSyncWriter(session: Session, values: SourceValues): OffsetSyncWriter {
+function openSyncWriter(session: MirrorSession, values: MirrorSourceValues): OffsetSyncWriter {
   const { side, topic } = offsetSyncsLocation(values)
   const cluster = session[side]
   const producer = cluster.producer(`offset-syncs-${side}-producer`)

@@ -9,7 +9,7 @@ import {
 import { hasErrorCode } from '../../../src/base/errors.ts'
 import { ANY_ACL } from '../../../src/client/index.ts'
 import type { NameFilter } from '../flow.ts'
-import type { Session } from '../session.ts'
+import type { MirrorSession } from '../session.ts'
 
 const TOPIC_ACLS = {
   ...ANY_ACL,
@@ -19,7 +19,7 @@ const TOPIC_ACLS = {
 
 /** Copies the literal ACLs of replicated topics. As in Kafka, a deleted ACL stays on the target. */
 export async function syncTopicAcls(
-  { source, target }: Session,
+  { source, target }: MirrorSession,
   isReplicated: NameFilter,
   remoteTopicOf: (topic: string) => string,
 ): Promise<void> {

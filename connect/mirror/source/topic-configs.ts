@@ -6,8 +6,8 @@ import {
 } from '../../../src/client/index.ts'
 import type { ClusterClients } from '../cluster-clients.ts'
 import { nameFilter, type NameFilter } from '../flow.ts'
-import type { Session } from '../session.ts'
-import type { SourceValues } from '../settings.ts'
+import type { MirrorSession } from '../session.ts'
+import type { MirrorSourceValues } from '../settings.ts'
 
 /** The codes of Kafka's `ConfigSource`. */
 const TOPIC_CONFIG = 1
@@ -18,11 +18,11 @@ type ConfigEntry = Omit<DescribedConfig, 'synonyms'>
 
 /** Copies the configs of source topics to their remote topics. */
 export class TopicConfigs {
-  readonly #session: Session
+  readonly #session: MirrorSession
   readonly #isCopied: NameFilter
   readonly #copiesDefaults: boolean
 
-  constructor(session: Session, values: SourceValues) {
+  constructor(session: MirrorSession, values: MirrorSourceValues) {
     this.#session = session
     this.#isCopied = nameFilter(['.*'], values['config.properties.exclude'])
     this.#copiesDefaults = values['use.defaults.from'].toLowerCase() === 'source'

@@ -5,7 +5,7 @@ import type { Random } from '../../../src/ports/random.ts'
 import { ConnectError, RetriableConnectError } from '../../api/errors.ts'
 import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
-import { runStages, StageFailure, type Stage, type StageOutcome } from '../stages.ts'
+import { runStages, StageFailure, type ProcessingStage, type StageOutcome } from '../stages.ts'
 import { sleep, unlessAborted, yieldTurn } from '../waiting.ts'
 import type { ErrorSettings } from '../../config/connector-config.ts'
 
@@ -48,7 +48,7 @@ export class ErrorOperator {
    * to null if the task stopped first, in which case the record's offset must not be committed.
    */
   run<Work>(
-    stages: readonly Stage<Work>[],
+    stages: readonly ProcessingStage<Work>[],
     work: Work,
     describer: RecordDescriber<Work>,
   ): boolean | Promise<boolean | null> {

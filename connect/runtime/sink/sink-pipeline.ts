@@ -4,7 +4,7 @@ import { copyFloatHint, inheritFloatHints } from '../../api/data/float-hints.ts'
 import { NULL_VALUE, type SchemaAndValue } from '../../api/data/value.ts'
 import type { RecordDescriber } from '../errors/error-operator.ts'
 import { isPromise } from '../../api/maybe-promise.ts'
-import { assignLater, type Stage } from '../stages.ts'
+import { assignLater, type ProcessingStage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
 /** A consumed record as it passes through the converters and transforms. */
@@ -45,18 +45,20 @@ export const sinkDescriber: RecordDescriber<SinkWork> = {
 /** Returns the stages in Kafka's order: key, value and header converters, then transforms. */
 export function sinkStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
-): readonly Stage<SinkWork>[] {
+): readonly ProcessingStage<SinkWork>[] {
   const { keyConverter, valueConverter, headerConverter } = options
-  const transforms = options.transforms.map(({ className, instance: it }): Stage<SinkWork> => ({
-    name: 'TRANSFORMATION',
-    className,
-    apply: (work) => {
-      const before = work.record ?? assemble(work)
-      work.record = it.apply(before)
-      if (work.record !== null) inheritFloatHints(before, work.record)
-      return work.record !== null
-    },
-  }))
+  const transforms = options.transforms.map(
+    ({ className, instance: it }): ProcessingStage<SinkWork> => ({
+      name: 'TRANSFORMATION',
+      className,
+      apply: (work) => {
+        const before = work.record ?? assemble(work)
+        work.record = it.apply(before)
+        if (work.record !== null) inheritFloatHints(before, work.record)
+        return work.record !== null
+      },
+    }),
+  )
   return [
     {
       name: 'KEY_CONVERTER',

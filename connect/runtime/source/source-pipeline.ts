@@ -4,7 +4,7 @@ import { jsonText } from '../../../src/base/exact-json.ts'
 import { inheritFloatHints } from '../../api/data/float-hints.ts'
 import type { RecordDescriber } from '../errors/error-operator.ts'
 import { isPromise } from '../../api/maybe-promise.ts'
-import { assignLater, type Stage } from '../stages.ts'
+import { assignLater, type ProcessingStage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
 /** A source record as it passes through the transforms and converters. */
@@ -30,19 +30,21 @@ export const sourceDescriber: RecordDescriber<SourceWork> = {
 /** Returns the stages in Kafka's order: transforms, then header, key and value converters. */
 export function sourceStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
-): readonly Stage<SourceWork>[] {
+): readonly ProcessingStage<SourceWork>[] {
   const { keyConverter, valueConverter, headerConverter } = options
-  const transforms = options.transforms.map(({ className, instance: it }): Stage<SourceWork> => ({
-    name: 'TRANSFORMATION',
-    className,
-    apply: (work) => {
-      const changed = it.apply(work.record)
-      if (changed === null) return false
-      inheritFloatHints(work.record, changed)
-      work.record = changed
-      return true
-    },
-  }))
+  const transforms = options.transforms.map(
+    ({ className, instance: it }): ProcessingStage<SourceWork> => ({
+      name: 'TRANSFORMATION',
+      className,
+      apply: (work) => {
+        const changed = it.apply(work.record)
+        if (changed === null) return false
+        inheritFloatHints(work.record, changed)
+        work.record = changed
+        return true
+      },
+    }),
+  )
   return [
     ...transforms,
     {

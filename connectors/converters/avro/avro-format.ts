@@ -18,7 +18,7 @@ import { AvroSchemaBuilder } from './avro-schema-builder.ts'
 import type { AvroSettings } from './avro-settings.ts'
 import { DeeperValueError, ReaderCompiler, type CompiledReader } from './reader-compiler.ts'
 import { ANYTHING_TEXT, readSchemaless, writeAnything } from './schemaless.ts'
-import { WriterCompiler, type Write } from './writer-compiler.ts'
+import { WriterCompiler, type WriteAvro } from './writer-compiler.ts'
 
 /** Maps Connect data to Avro like Confluent's AvroData. */
 export function createAvroFormat(settings: AvroSettings): ConnectFormat {
@@ -43,7 +43,7 @@ function createWriter(
   if (schema === null && target.canonicalText !== ANYTHING_TEXT) {
     return (value, prefix) => Buffer.concat([prefix, target.encode(value)])
   }
-  const write: Write =
+  const write: WriteAvro =
     schema === null ? writeAnything : new WriterCompiler(settings).compile(schema, root)
   return (value, prefix) => {
     output.reset()

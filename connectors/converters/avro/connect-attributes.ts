@@ -11,7 +11,7 @@ import {
   printJson,
   type AvroType,
   type EnumType,
-  type Properties,
+  type AvroAttributes,
   type RecordType,
 } from '../../../platform/registry/formats/avro/index.ts'
 import { isJsonObject } from '../../../src/base/exact-json.ts'
@@ -67,7 +67,9 @@ export function attributesOf(type: AvroType, settings: AvroSettings): Attributes
 }
 
 /** The `connect.parameters` of a type or field. */
-export function declaredParameters(properties: Properties): readonly (readonly [string, string])[] {
+export function declaredParameters(
+  properties: AvroAttributes,
+): readonly (readonly [string, string])[] {
   const json = properties.get('connect.parameters') ?? {}
   if (isJsonObject(json) && Object.values(json).every((value) => typeof value === 'string')) {
     return Object.entries(json) as [string, string][]
@@ -75,7 +77,7 @@ export function declaredParameters(properties: Properties): readonly (readonly [
   throw new DataError('The property connect.parameters must be an object of strings')
 }
 
-function decimalParameters(properties: Properties): readonly Parameter[] {
+function decimalParameters(properties: AvroAttributes): readonly Parameter[] {
   const precision = integerProperty(properties, 'precision') ?? DEFAULT_PRECISION
   return [
     ['scale', String(integerProperty(properties, 'scale') ?? 0)],
@@ -110,13 +112,13 @@ function enumParameters(type: EnumType, settings: AvroSettings): readonly Parame
   ]
 }
 
-function textProperty(properties: Properties, key: string): string | null {
+function textProperty(properties: AvroAttributes, key: string): string | null {
   const json = properties.get(key) ?? null
   if (json === null || typeof json === 'string') return json
   throw new DataError(`The property ${key} must be a string, found ${printJson(json)}`)
 }
 
-function integerProperty(properties: Properties, key: string): number | null {
+function integerProperty(properties: AvroAttributes, key: string): number | null {
   const json = properties.get(key) ?? null
   if (json === null || typeof json === 'number') return json
   throw new DataError(`The property ${key} must be an integer, found ${printJson(json)}`)

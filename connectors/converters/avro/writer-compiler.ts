@@ -39,30 +39,30 @@ import {
 } from './conventions.ts'
 
 /** Throws `ValueError`. */
-export type Write = (writer: BinaryWriter, value: Value) => void
+export type WriteAvro = (writer: BinaryWriter, value: Value) => void
 
 interface FieldWriter {
   readonly name: string
   /** Null if the struct lacks the field, so that `write` writes Avro's default. */
   readonly source: Field | null
   readonly replacement: Value
-  readonly write: Write
+  readonly write: WriteAvro
 }
 
 /** Compiles a Connect schema and an Avro type into closures that write Connect values as bytes. */
 export class WriterCompiler {
   readonly #settings: AvroSettings
   /** Also keeps failures, so that trying the branches of nested unions stays polynomial. */
-  readonly #compiled = new Map<Schema, Map<BranchType, Write | ValueError>>()
+  readonly #compiled = new Map<Schema, Map<BranchType, WriteAvro | ValueError>>()
 
   constructor(settings: AvroSettings) {
     this.#settings = settings
   }
 
   /** Throws `ValueError` if the type cannot hold the schema's values. */
-  compile(schema: Schema, type: AvroType): Write {
+  compile(schema: Schema, type: AvroType): WriteAvro {
     const nullIndex = branchesOf(type).findIndex((branch) => branch.type === 'null')
-    const writeNull: Write = (writer) => {
+    const writeNull: WriteAvro = (writer) => {
       if (!schema.isOptional || nullIndex === -1) throw new ValueError('a required value is null')
       if (type.type === 'union') writer.long(nullIndex)
     }
@@ -72,7 +72,7 @@ export class WriterCompiler {
     return (writer, value) => (value === null ? writeNull(writer, null) : write(writer, value))
   }
 
-  #unionStruct(schema: Schema, type: AvroType, writeNull: Write): Write {
+  #unionStruct(schema: Schema, type: AvroType, writeNull: WriteAvro): WriteAvro {
     const used = new Set<BranchType>()
     const members = schema.fields.map((field) => ({
       name: field.name,
@@ -92,7 +92,7 @@ export class WriterCompiler {
   }
 
   /** Selects the closest branch that can hold the schema's values, preferring unused ones. */
-  #branch(schema: Schema, type: AvroType, used: Set<BranchType>): Write {
+  #branch(schema: Schema, type: AvroType, used: Set<BranchType>): WriteAvro {
     const ranked = branchesOf(type)
       .map((branch, index) => ({ branch, index, rank: this.#rank(schema, branch, used) }))
       .filter(({ rank }) => rank > 0)
@@ -141,8 +141,8 @@ export class WriterCompiler {
     return criteria.reduce((rank, isMet) => 2 * rank + Number(isMet), 1)
   }
 
-  #cached(schema: Schema, type: BranchType): Write | ValueError {
-    const byType = this.#compiled.get(schema) ?? new Map<BranchType, Write | ValueError>()
+  #cached(schema: Schema, type: BranchType): WriteAvro | ValueError {
+    const byType = this.#compiled.get(schema) ?? new Map<BranchType, WriteAvro | ValueError>()
     let result = byType.get(type)
     try {
       result ??= this.#required(schema, type)
@@ -154,7 +154,7 @@ export class WriterCompiler {
     return result
   }
 
-  #required(schema: Schema, type: BranchType): Write {
+  #required(schema: Schema, type: BranchType): WriteAvro {
     if (type.type === 'record') return this.#struct(schema, type)
     if (type.type !== 'array' && type.type !== 'map') return compileScalar(schema, type)
     if (schema.type === 'ARRAY' && type.type === 'array') {
@@ -174,7 +174,7 @@ export class WriterCompiler {
     )
   }
 
-  #struct(schema: Schema, type: RecordType): Write {
+  #struct(schema: Schema, type: RecordType): WriteAvro {
     const sources = new Map(
       schema.fields.map((each) => [scrubName(each.name, this.#settings), each]),
     )
@@ -208,7 +208,7 @@ export class WriterCompiler {
     const missing = 'the struct lacks this field, which has no default'
     // An empty struct ends an unrolled recursive record, and normally has no value.
     if (bytes === null && sources.size > 0) throw new ValueError(missing)
-    const write: Write = (writer) => {
+    const write: WriteAvro = (writer) => {
       if (bytes === null) throw new ValueError(missing)
       writer.fixed(bytes)
     }
@@ -234,7 +234,7 @@ function checkStruct(schema: Schema, value: Value): Struct {
   throw new ValueError(`the struct does not have the declared schema, ${schemaText(schema)}`)
 }
 
-function listWriter(writeItem: Write): Write {
+function listWriter(writeItem: WriteAvro): WriteAvro {
   return (writer, value) => {
     if (!isList(value)) throw mismatch('an array', value)
     writer.block(value.length)
@@ -248,7 +248,7 @@ function listWriter(writeItem: Write): Write {
   }
 }
 
-function mapWriter(writeKey: Write, writeValue: Write): Write {
+function mapWriter(writeKey: WriteAvro, writeValue: WriteAvro): WriteAvro {
   return (writer, value) => {
     if (!isMap(value)) throw mismatch('a Map', value)
     writer.block(value.size)
@@ -266,7 +266,7 @@ function mapWriter(writeKey: Write, writeValue: Write): Write {
   }
 }
 
-function compileScalar(schema: Schema, type: BranchType): Write {
+function compileScalar(schema: Schema, type: BranchType): WriteAvro {
   const write = compileBase(schema, type)
   const logical = logicalTypeOf(schema)
   if (logical === null) return write
@@ -291,7 +291,7 @@ function compileScalar(schema: Schema, type: BranchType): Write {
   }
 }
 
-function compileBase(schema: Schema, type: BranchType): Write {
+function compileBase(schema: Schema, type: BranchType): WriteAvro {
   switch (schema.type) {
     case 'BOOLEAN':
       return (writer, value) => {
@@ -319,7 +319,7 @@ function compileBase(schema: Schema, type: BranchType): Write {
   }
 }
 
-function compileNumber({ type: expected }: Schema, { type }: BranchType): Write {
+function compileNumber({ type: expected }: Schema, { type }: BranchType): WriteAvro {
   const isValid = NUMBER_CHECKS[expected] ?? ((value: Value) => typeof value === 'number')
   return (writer, value) => {
     if (!isValid(value)) throw mismatch(expected, value)

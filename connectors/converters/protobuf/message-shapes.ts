@@ -3,13 +3,13 @@ import {
   isWrapperName,
   mapFieldsOf,
   messageOf,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
 } from '../../../platform/registry/formats/protobuf/index.ts'
 import { WRAPPER_PACKAGE } from './connect-names.ts'
 
 /** The `value` field, if the message only wraps it. */
-export function wrappedFieldOf({ fullName, file, fields, name }: Message): Field | null {
+export function wrappedFieldOf({ fullName, file, fields, name }: ProtoMessage): ProtoField | null {
   const isWrapper =
     isWrapperName(fullName) ||
     (file.fullName === WRAPPER_PACKAGE && fullName === `${WRAPPER_PACKAGE}.${name}`)
@@ -17,7 +17,9 @@ export function wrappedFieldOf({ fullName, file, fields, name }: Message): Field
 }
 
 /** The key and value of a map field, or of the list of entries that stands for a Connect MAP. */
-export function entryFieldsOf(field: Field): readonly [key: Field, value: Field] | null {
+export function entryFieldsOf(
+  field: ProtoField,
+): readonly [key: ProtoField, value: ProtoField] | null {
   const entry = messageOf(field)
   if (entry === null || entry.mapEntry !== null) return mapFieldsOf(field)
   const [key, value] = [entry.fieldsByName.get('key'), entry.fieldsByName.get('value')]

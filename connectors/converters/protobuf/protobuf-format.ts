@@ -10,7 +10,7 @@ import {
   protoFileOf,
   selectMessage,
   splitPayload,
-  type Message,
+  type ProtoMessage,
 } from '../../../platform/registry/formats/protobuf/index.ts'
 import type {
   ImportedSchema,
@@ -24,7 +24,7 @@ import {
   type WriteValue,
 } from '../connect-format.ts'
 import type { ProtobufSettings } from './protobuf-settings.ts'
-import { compileReading, type Reading } from './record-reader.ts'
+import { compileReading, type ProtoReading } from './record-reader.ts'
 import { compileWriting } from './record-writer.ts'
 import { generateSchemaText, wrapperNameOf } from './schema-generator.ts'
 
@@ -64,7 +64,7 @@ function createReader(
   settings: ProtobufSettings,
 ): ReadValue {
   const file = protoFileOf(source)
-  const readings = new Map<Message, Reading>()
+  const readings = new Map<ProtoMessage, ProtoReading>()
   return (bytes, offset) => {
     const [message, encoded] = splitPayload(file, bytes.subarray(offset))
     const reading = readings.get(message) ?? compileReading(message, version, settings)

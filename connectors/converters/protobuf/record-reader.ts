@@ -15,9 +15,9 @@ import {
   messageOf,
   valueOrDefault,
   type Enum,
-  type Field,
+  type ProtoField,
   type FieldBudget,
-  type Message,
+  type ProtoMessage,
   type Oneof,
   type ScalarType,
   type WireMessage,
@@ -55,7 +55,7 @@ const CONNECT_TYPES: Partial<Record<ScalarType, SchemaType>> = {
 
 type Read = (value: WireValue, budget: FieldBudget) => Value
 
-export interface Reading {
+export interface ProtoReading {
   readonly schema: Schema
   readonly read: Read
 }
@@ -67,24 +67,24 @@ interface Draft {
 }
 
 /** A field of a struct. `read` takes the enclosing message. */
-type Member = ConnectField & Reading
+type Member = ConnectField & ProtoReading
 
 export function compileReading(
-  message: Message,
+  message: ProtoMessage,
   version: number | null,
   settings: ProtobufSettings,
-): Reading {
+): ProtoReading {
   const { schema, bind } = new ReadingCompiler(settings).compileRoot(message)
   return finish({ schema: schema.with({ version: schema.version ?? version }), bind })
 }
 
-function finish({ schema, bind }: Draft): Reading {
+function finish({ schema, bind }: Draft): ProtoReading {
   return { schema, read: bind(schema) }
 }
 
 class ReadingCompiler {
   readonly #settings: ProtobufSettings
-  readonly #enclosing: Message[] = []
+  readonly #enclosing: ProtoMessage[] = []
   readonly #enumSchemas = new Map<Enum, Schema>()
   #fieldCount = 0
 
@@ -92,13 +92,13 @@ class ReadingCompiler {
     this.#settings = settings
   }
 
-  compileRoot(message: Message): Draft {
+  compileRoot(message: ProtoMessage): Draft {
     const wrapped = this.#settings['wrapper.for.raw.primitives'] ? wrappedFieldOf(message) : null
     if (wrapped === null) return this.#compileStruct(message)
     return unwrap(wrapped, this.#compileValue(wrapped))
   }
 
-  #nameOf({ name, fullName }: Pick<Message, 'name' | 'fullName'>): string {
+  #nameOf({ name, fullName }: Pick<ProtoMessage, 'name' | 'fullName'>): string {
     return this.#settings['enhanced.protobuf.schema.support'] ? fullName : name
   }
 
@@ -109,7 +109,7 @@ class ReadingCompiler {
     }
   }
 
-  #inside<Result>(message: Message, compile: () => Result): Result {
+  #inside<Result>(message: ProtoMessage, compile: () => Result): Result {
     checkSchemaDepth(this.#enclosing.push(message))
     this.#count(message.fields.length)
     const result = compile()
@@ -117,7 +117,7 @@ class ReadingCompiler {
     return result
   }
 
-  #compileStruct(message: Message): Draft {
+  #compileStruct(message: ProtoMessage): Draft {
     const members = this.#inside(message, () => [
       ...message.oneofs.flatMap((oneof, index) => this.#compileOneof(message, oneof, index)),
       ...message.fields
@@ -127,7 +127,7 @@ class ReadingCompiler {
     return structOf(members, this.#nameOf(message))
   }
 
-  #compileOneof(message: Message, oneof: Oneof, index: number): Member[] {
+  #compileOneof(message: ProtoMessage, oneof: Oneof, index: number): Member[] {
     const settings = this.#settings
     const members = oneof.fields.map((field) => this.#compileMember(message, field))
     if (settings['flatten.unions']) return members
@@ -151,7 +151,7 @@ class ReadingCompiler {
     ]
   }
 
-  #compileMember(message: Message, field: Field): Member {
+  #compileMember(message: ProtoMessage, field: ProtoField): Member {
     const { schema, read } = this.#compileField(field)
     const isProto2Scalar = message.file.syntax !== 'proto3' && messageOf(field) === null
     // A date of all zeros is not a date.
@@ -171,7 +171,7 @@ class ReadingCompiler {
     }
   }
 
-  #compileField(field: Field): Reading {
+  #compileField(field: ProtoField): ProtoReading {
     const settings = this.#settings
     const { schema, bind } = this.#compileValue(field)
     const usesWrappers = settings['wrapper.for.nullables']
@@ -191,7 +191,7 @@ class ReadingCompiler {
     return finish({ schema: schema.with({ optional, parameters }), bind })
   }
 
-  #compileValue(field: Field): Draft {
+  #compileValue(field: ProtoField): Draft {
     const entry = messageOf(field)
     const entryFields = entryFieldsOf(field)
     if (entry !== null && entryFields !== null && !this.#enclosing.includes(entry)) {
@@ -207,8 +207,8 @@ class ReadingCompiler {
     }
   }
 
-  #compileMap(entry: Message, keyField: Field, valueField: Field): Draft {
-    const compile = (field: Field): Reading => {
+  #compileMap(entry: ProtoMessage, keyField: ProtoField, valueField: ProtoField): Draft {
+    const compile = (field: ProtoField): ProtoReading => {
       if (entry.mapEntry === null) return this.#compileMember(entry, field)
       // The key and value of a real map are never null.
       const { schema, read } = this.#compileField(field)
@@ -238,7 +238,7 @@ class ReadingCompiler {
     }
   }
 
-  #compileItem(field: Field): Draft {
+  #compileItem(field: ProtoField): Draft {
     const { type } = field
     if (typeof type === 'string') return compileScalar(type, field)
     if (type.kind === 'enum') return this.#compileEnum(type)
@@ -287,7 +287,7 @@ class ReadingCompiler {
   }
 }
 
-function unwrap(wrapped: Field, { schema, bind }: Draft): Draft {
+function unwrap(wrapped: ProtoField, { schema, bind }: Draft): Draft {
   return {
     schema,
     bind(finalSchema) {
@@ -313,7 +313,7 @@ function structOf(members: readonly Member[], name: string): Draft {
   }
 }
 
-function compileScalar(type: ScalarType, field: Field): Draft {
+function compileScalar(type: ScalarType, field: ProtoField): Draft {
   const narrow =
     CONNECT_TYPES[type] === 'INT32' ? fieldParameters(field).get(CONNECT_TYPE) : undefined
   if (narrow === 'int8' || narrow === 'int16') {

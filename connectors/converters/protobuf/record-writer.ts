@@ -15,8 +15,8 @@ import {
   messageOf,
   requireScalar,
   type Enum,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type WireMessage,
   type WireValue,
 } from '../../../platform/registry/formats/protobuf/index.ts'
@@ -34,7 +34,7 @@ type Assign = (value: Value, values: WireMessage) => void
 /** Throws `DataError` if a field of the schema cannot be stored in the field with its name. */
 export function compileWriting(
   schema: Schema,
-  message: Message,
+  message: ProtoMessage,
   settings: ProtobufSettings,
 ): (value: Value) => WireMessage {
   return new WritingCompiler(settings).compileMessage(schema, message, message.name)
@@ -54,7 +54,11 @@ class WritingCompiler {
     this.#settings = settings
   }
 
-  compileMessage(schema: Schema, message: Message, path: string): (value: Value) => WireMessage {
+  compileMessage(
+    schema: Schema,
+    message: ProtoMessage,
+    path: string,
+  ): (value: Value) => WireMessage {
     const logical = logicalMessageOf(schema)
     if (logical?.fullName === message.fullName) {
       return (value) => {
@@ -90,7 +94,7 @@ class WritingCompiler {
     return (value) => new Map([[wrapped.number, write(value)]])
   }
 
-  #compileFields(schema: Schema, message: Message, path: string): Assign {
+  #compileFields(schema: Schema, message: ProtoMessage, path: string): Assign {
     const members = schema.fields.map(({ name, schema: inner }) => ({
       name,
       isRequired: !inner.isOptional,
@@ -108,7 +112,7 @@ class WritingCompiler {
     }
   }
 
-  #compileMember(name: string, schema: Schema, message: Message, path: string): Assign {
+  #compileMember(name: string, schema: Schema, message: ProtoMessage, path: string): Assign {
     const field =
       message.fieldsByName.get(scrubName(name, this.#settings)) ?? message.fieldsByName.get(name)
     if (field !== undefined) {
@@ -124,7 +128,7 @@ class WritingCompiler {
     }
   }
 
-  #compileField(schema: Schema, field: Field, path: string): Write {
+  #compileField(schema: Schema, field: ProtoField, path: string): Write {
     const entryFields = schema.type === 'MAP' ? entryFieldsOf(field) : null
     if (entryFields !== null) return this.#compileMap(schema, entryFields, path)
     const isRepeated = field.label === 'repeated'
@@ -145,7 +149,7 @@ class WritingCompiler {
 
   #compileMap(
     schema: Schema,
-    [keyField, valueField]: readonly [Field, Field],
+    [keyField, valueField]: readonly [ProtoField, ProtoField],
     path: string,
   ): Write {
     const writeKey = this.#compileField(schema.keySchema, keyField, `${path}.key`)
@@ -161,7 +165,7 @@ class WritingCompiler {
     }
   }
 
-  #compileItem(schema: Schema, field: Field, path: string): Write {
+  #compileItem(schema: Schema, field: ProtoField, path: string): Write {
     const { type } = field
     if (typeof type === 'object' && type.kind === 'message')
       return this.compileMessage(schema, type, path)
@@ -176,7 +180,7 @@ class WritingCompiler {
       return (value) => requireScalar(field, value, path)
     }
     // The reader represents the upper half of the range as negative numbers.
-    const signed: Field = { ...field, type: 'int64' }
+    const signed: ProtoField = { ...field, type: 'int64' }
     return (value) =>
       plainInteger(
         BigInt.asUintN(64, BigInt(requireScalar(signed, value, path) as number | bigint)),

@@ -11,10 +11,10 @@ import {
 } from '../bson/bson-values.ts'
 import { parseBsonDocument, parseBsonValue } from '../bson/json-parser.ts'
 import { BSON_TYPE, RawValue } from '../bson/raw-bson.ts'
-import type { Namespace } from '../mongodb.ts'
+import type { MongoNamespace } from '../mongodb.ts'
 
 export interface EventOptions {
-  readonly namespace: Namespace
+  readonly namespace: MongoNamespace
   readonly document: BsonDocument
   readonly timestampMs: number
   /** Whether an update has the whole new document. */

@@ -23,9 +23,9 @@ import type { SharedValues } from './shared-settings.ts'
 export const UNAVAILABLE = Symbol('unavailable')
 
 /** One value for each column of the table's definition, including excluded columns. */
-export type Row<Raw> = readonly (Raw | null | undefined | typeof UNAVAILABLE)[]
+export type CapturedRow<Raw> = readonly (Raw | null | undefined | typeof UNAVAILABLE)[]
 
-export interface Column<Raw> extends ColumnDescription {
+export interface CapturedColumn<Raw> extends ColumnDescription {
   /** Null omits the column from records. */
   readonly type: ColumnType<Raw> | null
   readonly isOptional: boolean
@@ -37,7 +37,7 @@ export interface TableDefinition<Raw> {
   /** The schema in PostgreSQL and the database in MySQL. */
   readonly namespace: string
   readonly name: string
-  readonly columns: readonly Column<Raw>[]
+  readonly columns: readonly CapturedColumn<Raw>[]
   readonly primaryKey: readonly string[]
 }
 
@@ -50,8 +50,8 @@ export interface CapturedTable<Raw> {
   readonly envelopeSchema: Schema
   readonly definition: TableDefinition<Raw>
   readonly valueFields: readonly FieldReader<Raw>[]
-  keyOf(row: Row<Raw>, isSnapshot?: boolean): Struct | null
-  valueOf(row: Row<Raw>): Struct
+  keyOf(row: CapturedRow<Raw>, isSnapshot?: boolean): Struct | null
+  valueOf(row: CapturedRow<Raw>): Struct
 }
 
 /** The tables that an initial or blocking snapshot reads. */
@@ -129,7 +129,7 @@ export class TableCompiler {
   }
 
   /** Whether records need the column. A snapshot need not select the others. */
-  needsColumn<Raw>(table: TableDefinition<Raw>, column: Column<Raw>): boolean {
+  needsColumn<Raw>(table: TableDefinition<Raw>, column: CapturedColumn<Raw>): boolean {
     const isIncluded = this.includesColumn(table, column.name)
     return column.type !== null && (isIncluded || this.keyColumnsOf(table).includes(column))
   }
@@ -178,7 +178,7 @@ export class TableCompiler {
   #snapshotKeyColumns<Raw>(
     table: TableDefinition<Raw>,
     keys: readonly FieldReader<Raw>[],
-  ): (row: Row<Raw>) => Row<Raw> {
+  ): (row: CapturedRow<Raw>) => CapturedRow<Raw> {
     const isIncluded = table.columns.map(({ name }) => this.includesColumn(table, name))
     const excluded = keys.findLast(({ index }) => isIncluded[index] === false)
     const length = isIncluded.lastIndexOf(true) + 1
@@ -197,7 +197,12 @@ export class TableCompiler {
   }
 
   /** The columns in `message.key.columns`, or else those of the primary key. */
-  keyColumnsOf<Raw>({ namespace, name, columns, primaryKey }: TableDefinition<Raw>): Column<Raw>[] {
+  keyColumnsOf<Raw>({
+    namespace,
+    name,
+    columns,
+    primaryKey,
+  }: TableDefinition<Raw>): CapturedColumn<Raw>[] {
     const custom = this.#keyColumns.flatMap((matches) =>
       columns.filter((column) => matches(`${namespace}.${name}.${column.name}`)),
     )
@@ -207,7 +212,7 @@ export class TableCompiler {
 
   #reader<Raw>(
     table: TableDefinition<Raw>,
-    column: Column<Raw>,
+    column: CapturedColumn<Raw>,
     type: ColumnType<Raw> | null,
   ): FieldReader<Raw>[] {
     if (type === null) return []
@@ -225,7 +230,7 @@ export class TableCompiler {
     return [reader]
   }
 
-  #read<Raw>(schema: Schema, readers: readonly FieldReader<Raw>[], row: Row<Raw>): Struct {
+  #read<Raw>(schema: Schema, readers: readonly FieldReader<Raw>[], row: CapturedRow<Raw>): Struct {
     // Unlike `push`, `map` leaves no spare capacity in a record that waits in the queue.
     return structOf(
       schema,
@@ -233,7 +238,7 @@ export class TableCompiler {
     )
   }
 
-  #readField<Raw>(reader: FieldReader<Raw>, raw: Row<Raw>[number]): Value {
+  #readField<Raw>(reader: FieldReader<Raw>, raw: CapturedRow<Raw>[number]): Value {
     const { type } = reader
     let value: Value
     if (raw === null || raw === undefined) {

@@ -14,20 +14,20 @@ import {
   type Struct,
 } from '../../../connect/api/index.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
-import type { CapturedTable, Row } from './captured-table.ts'
+import type { CapturedTable, CapturedRow } from './captured-table.ts'
 import { structOf, TRANSACTION_BLOCK } from './envelope.ts'
 import { heartbeatTopic, transactionTopic } from './names.ts'
 import { ORIGINAL } from './original-validation.ts'
 import { RecordQueue } from './record-queue.ts'
 import type { CaptureValues } from './shared-settings.ts'
 
-export type Operation = 'r' | 'c' | 'u' | 'd' | 't'
+export type ChangeOperation = 'r' | 'c' | 'u' | 'd' | 't'
 
-export interface Change<Raw> {
+export interface RowChange<Raw> {
   readonly table: CapturedTable<Raw>
-  readonly op: Operation
-  readonly before: Row<Raw> | null
-  readonly after: Row<Raw> | null
+  readonly op: ChangeOperation
+  readonly before: CapturedRow<Raw> | null
+  readonly after: CapturedRow<Raw> | null
   readonly source: Struct
   /** Where to resume after this change. */
   readonly offset: SourceMap
@@ -38,7 +38,7 @@ export interface Change<Raw> {
 }
 
 /** A record without its source position. A null value is a tombstone. */
-export interface Message {
+export interface UnpositionedRecord {
   readonly topic: string
   readonly partition?: number
   readonly key: Struct | null
@@ -103,7 +103,7 @@ export class ChangeEmitter {
   progress: SourceMap | null = null
   signalPosition: SourceMap | null = null
   /** Sees the records of each change before they are queued. */
-  onChange: ((tableId: string, messages: readonly Message[]) => void) | null = null
+  onChange: ((tableId: string, messages: readonly UnpositionedRecord[]) => void) | null = null
   readonly #values: CaptureValues
   readonly #context: SourceTaskContext
   readonly #skipped: Set<string>
@@ -165,8 +165,8 @@ export class ChangeEmitter {
   }
 
   /** Throws `DataError` for a row that cannot be converted, unless the settings skip it. */
-  change<Raw>(change: Change<Raw>): void {
-    let messages: readonly Message[] = []
+  change<Raw>(change: RowChange<Raw>): void {
+    let messages: readonly UnpositionedRecord[] = []
     try {
       messages = this.#messagesOf(change)
     } catch (error) {
@@ -184,8 +184,13 @@ export class ChangeEmitter {
     if (mode === 'warn') this.#context.warn(`Skipped a change. ${error.message}`)
   }
 
-  /** Queues the records of one change. `offset` and `id` are as in `Change`. */
-  sendAll(messages: readonly Message[], offset: SourceMap, bytes: number, id?: string): void {
+  /** Queues the records of one change. `offset` and `id` are as in `RowChange`. */
+  sendAll(
+    messages: readonly UnpositionedRecord[],
+    offset: SourceMap,
+    bytes: number,
+    id?: string,
+  ): void {
     if (this.isReplaying) return
     const previous = this.#offset ?? offset
     const identity = messages.length > 1 ? (id ?? Object.values(offset).join()) : ''
@@ -200,7 +205,7 @@ export class ChangeEmitter {
   }
 
   /** Queues any other record, such as a schema change. */
-  send(message: Message, offset: SourceMap, bytes = 0): void {
+  send(message: UnpositionedRecord, offset: SourceMap, bytes = 0): void {
     if (this.isReplaying) return
     const { topic, partition = null, key, value, headers = NO_HEADERS } = message
     const { progress, signalPosition } = this
@@ -224,7 +229,7 @@ export class ChangeEmitter {
   }
 
   /** Queues a record with the current offset, even if there is none yet. */
-  sendInPlace(message: Message): void {
+  sendInPlace(message: UnpositionedRecord): void {
     const offset = this.#offset
     this.send(message, offset ?? {})
     this.#offset = offset
@@ -272,7 +277,7 @@ export class ChangeEmitter {
     this.send({ topic: transactionTopic(this.#values), key, value }, offset)
   }
 
-  #messagesOf<Raw>(change: Change<Raw>): readonly Message[] {
+  #messagesOf<Raw>(change: RowChange<Raw>): readonly UnpositionedRecord[] {
     const { table, op } = change
     const before = change.before === null ? null : table.valueOf(change.before)
     const after = change.after === null ? null : table.valueOf(change.after)
@@ -295,13 +300,13 @@ export class ChangeEmitter {
   }
 
   #event<Raw>(
-    { table, source, transactionId }: Change<Raw>,
-    op: Operation,
+    { table, source, transactionId }: RowChange<Raw>,
+    op: ChangeOperation,
     key: Struct | null,
     before: Struct | null,
     after: Struct | null,
     headers: readonly Header[],
-  ): readonly Message[] {
+  ): readonly UnpositionedRecord[] {
     if (this.#skipped.has(op)) return []
     const { topic, envelopeSchema } = table
     const nowMs = Math.floor(this.#context.nowMs())
@@ -325,7 +330,7 @@ export class ChangeEmitter {
   }
 }
 
-function sizeOf(row: Row<unknown> | null): number {
+function sizeOf(row: CapturedRow<unknown> | null): number {
   if (row === null) return 0
   let bytes = 0
   for (const raw of row) bytes += typeof raw === 'string' || Buffer.isBuffer(raw) ? raw.length : 8

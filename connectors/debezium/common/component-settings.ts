@@ -12,7 +12,7 @@ import { withPrefix } from '../../../src/base/with-prefix.ts'
 import { patternsSetting } from './shared-settings.ts'
 
 /** One entry of `converters` or `post.processors`. */
-export interface Component {
+export interface DebeziumComponent {
   readonly list: 'converters' | 'post.processors'
   /** The start of its settings' names, including the last dot. */
   readonly prefix: string
@@ -62,7 +62,10 @@ const POST_PROCESSORS: BuiltIns = new Map([
   ['io.debezium.processors.reselect.ReselectColumnsPostProcessor', RESELECT_SETTINGS],
 ])
 
-export function componentsOf(properties: Properties, list: Component['list']): Component[] {
+export function componentsOf(
+  properties: Properties,
+  list: DebeziumComponent['list'],
+): DebeziumComponent[] {
   const aliases = (properties[list] ?? '').split(',').map((alias) => alias.trim())
   return aliases
     .filter((alias) => alias !== '')
@@ -80,7 +83,7 @@ export function componentsOf(properties: Properties, list: Component['list']): C
 
 /** Validates the components of one connector, whose built-in converters are `converters`. */
 export class ComponentSettings {
-  readonly #builtIns: Readonly<Record<Component['list'], BuiltIns>>
+  readonly #builtIns: Readonly<Record<DebeziumComponent['list'], BuiltIns>>
 
   constructor(converters: BuiltIns = new Map()) {
     this.#builtIns = { converters, 'post.processors': POST_PROCESSORS }
@@ -130,7 +133,9 @@ export class ComponentSettings {
     )
   }
 
-  #all(properties: Properties): (Component & { settings?: ConnectorSettings<SettingTable> })[] {
+  #all(
+    properties: Properties,
+  ): (DebeziumComponent & { settings?: ConnectorSettings<SettingTable> })[] {
     return (['converters', 'post.processors'] as const)
       .flatMap((list) => componentsOf(properties, list))
       .map((each) => ({ ...each, settings: this.#builtIns[each.list].get(each.className) }))

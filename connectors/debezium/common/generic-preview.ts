@@ -7,7 +7,7 @@ import {
   type Properties,
   type SourcePreview,
 } from '../../../connect/api/index.ts'
-import { TableCompiler, type Column } from './captured-table.ts'
+import { TableCompiler, type CapturedColumn } from './captured-table.ts'
 import { SourceBlock } from './envelope.ts'
 import { nameFilter } from './name-filters.ts'
 import { ORIGINAL } from './original-validation.ts'
@@ -122,7 +122,7 @@ function previewDatabase(
   return createRelationalPreview(database, recorder)
 }
 
-function describeColumn(column: SampleColumn, values: SharedValues): Column<string> {
+function describeColumn(column: SampleColumn, values: SharedValues): CapturedColumn<string> {
   const { name, schema } = column
   return {
     name,

@@ -5,7 +5,7 @@ import { splitPatterns } from './name-filters.ts'
 import { tableTopic } from './names.ts'
 import type { CaptureValues } from './shared-settings.ts'
 
-export interface TableName {
+export interface PreviewTableName {
   readonly namespace: string
   readonly name: string
 }
@@ -29,7 +29,7 @@ export function namesInPattern(pattern: string): readonly string[] {
 export class PreviewTables {
   readonly #filters: TableFilters
   readonly #patterns: readonly string[]
-  readonly #named: readonly TableName[]
+  readonly #named: readonly PreviewTableName[]
 
   constructor(filters: TableFilters) {
     this.#filters = filters
@@ -53,7 +53,7 @@ export class PreviewTables {
   }
 
   /** Returns null if no captured table has this topic. */
-  tableOf(topic: string): TableName | null {
+  tableOf(topic: string): PreviewTableName | null {
     const { 'topic.prefix': prefix, 'topic.delimiter': delimiter } = this.#filters.values
     if (!topic.startsWith(prefix + delimiter)) return null
 
@@ -67,7 +67,7 @@ export class PreviewTables {
     return allowsDots || !table.name.includes('.') ? table : null
   }
 
-  #assume(): TableName | undefined {
+  #assume(): PreviewTableName | undefined {
     const { levels, defaultNamespace } = this.#filters
     const ids = this.#patterns.flatMap(exampleMatches).filter((id) => /^[^.]+\.[^.]+$/.test(id))
     const examples = [...ids.sort((a, b) => a.length - b.length), 'sample.sample'].map((id) =>
@@ -89,7 +89,7 @@ export class PreviewTables {
   }
 
   /** A delimiter such as `_` may also occur within the namespace. */
-  #split(id: string, delimiter: string): TableName | undefined {
+  #split(id: string, delimiter: string): PreviewTableName | undefined {
     const parts = id.split(delimiter)
     return parts
       .map((_, at) => ({
@@ -99,13 +99,13 @@ export class PreviewTables {
       .find((table) => this.#captures(table))
   }
 
-  #captures({ namespace, name }: TableName): boolean {
+  #captures({ namespace, name }: PreviewTableName): boolean {
     return (
       /^[^.]+$/.test(namespace) && /^[^.]/.test(name) && this.#filters.captures(namespace, name)
     )
   }
 
-  #topicOf({ namespace, name }: TableName): string {
+  #topicOf({ namespace, name }: PreviewTableName): string {
     return tableTopic(this.#filters.values, namespace, name)
   }
 }

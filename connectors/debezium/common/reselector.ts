@@ -21,7 +21,7 @@ import { ORIGINAL } from './original-validation.ts'
 
 export type KeyValue = string | number | bigint | boolean | Buffer | Decimal | null
 
-export interface Lookup<Raw> {
+export interface RowLookup<Raw> {
   readonly table: CapturedTable<Raw>
   readonly fields: readonly FieldReader<Raw>[]
   /** Each name is a plain identifier. Debezium does not quote it, so the query must not either. */
@@ -31,7 +31,7 @@ export interface Lookup<Raw> {
 /** Reads single rows on a connection of its own. */
 export interface RowReader<Raw> {
   /** Returns one value for each field, or null if there is no such row. A `DataError` fails the task. */
-  read(lookup: Lookup<Raw>): Promise<readonly (Raw | null)[] | null>
+  read(lookup: RowLookup<Raw>): Promise<readonly (Raw | null)[] | null>
   /** Closes the connection at once. The next `read` opens another. */
   disconnect(): void
 }
@@ -141,7 +141,7 @@ function primaryKeyValue<Raw>({ id }: CapturedTable<Raw>, row: Struct, name: str
 }
 
 /** As in Debezium, the values are those of the record, so a date is a number that matches no row. */
-function conditionsOf(key: readonly (readonly [string, Value])[]): Lookup<never>['key'] {
+function conditionsOf(key: readonly (readonly [string, Value])[]): RowLookup<never>['key'] {
   if (key.length === 0) throw new ConnectError('The table has no primary key')
   return key.map(([name, value]) => {
     if (!IDENTIFIER.test(name)) {

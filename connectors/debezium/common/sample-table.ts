@@ -19,7 +19,7 @@ import {
 import { JsonWriter } from '../../../connect/converters/index.ts'
 import { integerOfBytes } from '../../../src/base/numbers.ts'
 import type { TableDefinition } from './captured-table.ts'
-import type { TableName } from './preview-inputs.ts'
+import type { PreviewTableName } from './preview-inputs.ts'
 import type { ColumnType } from './semantic-types.ts'
 import { dateTimeOf, isoDate, isoTime } from './temporal-types.ts'
 
@@ -56,7 +56,7 @@ export interface SampleColumn {
   readonly value: Value
 }
 
-export interface SampleTable extends TableName {
+export interface SampleTable extends PreviewTableName {
   readonly columns: readonly SampleColumn[]
   readonly primaryKey: readonly string[]
 }
@@ -81,7 +81,7 @@ const NAMED_TYPES = new Map<string | null, SampleType>([
 
 /** The fields of the key are the primary key. Throws `DataError` if the sample is not a row. */
 export function tableFromSample(
-  table: TableName,
+  table: PreviewTableName,
   { key, value: { value }, assume }: PreviewSample,
 ): SampleTable {
   const fields = isStruct(value) ? columnsOf(value) : []
@@ -141,7 +141,7 @@ function columnsOf(row: Struct): SampleColumn[] {
 }
 
 function keyColumnsOf(
-  table: TableName,
+  table: PreviewTableName,
   { schema, value }: SchemaAndValue,
   fields: readonly SampleColumn[],
 ): readonly SampleColumn[] {

@@ -22,7 +22,7 @@ const COORDINATES = structSchema({
   __connect_offset: INT64_SCHEMA,
 })
 
-export interface Change {
+export interface SinkChange {
   readonly kind: 'write' | 'delete' | 'truncate'
   readonly record: SinkRecord
   /** The table's name, which may be qualified. */
@@ -38,7 +38,7 @@ export interface RowLayout {
 }
 
 /** The struct that holds the key fields is null with `primary.key.mode=none`. */
-export interface KeyedChange extends Change {
+export interface KeyedChange extends SinkChange {
   readonly key: Struct | null
   readonly layout: RowLayout
 }
@@ -66,7 +66,7 @@ export class ChangeReader {
   }
 
   /** Returns null for a record that is skipped. */
-  read(record: SinkRecord): Change | null {
+  read(record: SinkRecord): SinkChange | null {
     checkHeaders(record)
     const value = this.#valueOf(record)
     if (record.valueSchema?.name?.includes('SchemaChangeValue') === true) {
@@ -91,7 +91,7 @@ export class ChangeReader {
     return { kind: isDelete ? 'delete' : 'write', record, table, row }
   }
 
-  withKey(change: Change): KeyedChange {
+  withKey(change: SinkChange): KeyedChange {
     const key = this.#keyOf(change)
     const { topic } = change.record
     const keySchema = key?.schema ?? null
@@ -139,7 +139,7 @@ export class ChangeReader {
     })
   }
 
-  #keyOf({ record, row }: Change): Struct | null {
+  #keyOf({ record, row }: SinkChange): Struct | null {
     switch (this.#keyMode) {
       case 'kafka':
         return structOf(COORDINATES, [record.topic, record.kafkaPartition, record.offset])

@@ -18,7 +18,7 @@ const MAX_DECIMAL_PRECISION = 38
 const MAX_FRACTION_DIGITS = 6
 
 /** How one field is stored. Its functions throw `DataError`. */
-export interface ColumnType {
+export interface SinkColumnType {
   /** The type in CREATE TABLE. */
   readonly sql: () => string
   /** The column's default, or null if the original omits it. */
@@ -33,9 +33,13 @@ export interface ColumnType {
 
 export interface TypeMapping {
   /** The logical type decides first, then a propagated source type, and then Connect's type. */
-  typeOf(schema: Schema, isKey: boolean): ColumnType | null
+  typeOf(schema: Schema, isKey: boolean): SinkColumnType | null
   /** `column` is the type of the existing column. */
-  expressionOf(type: ColumnType, column: string, isAlwaysNull: boolean): WrittenColumn['expression']
+  expressionOf(
+    type: SinkColumnType,
+    column: string,
+    isAlwaysNull: boolean,
+  ): WrittenColumn['expression']
 }
 
 /** Reads a parameter that `column.propagate.source.type` or `datatype.propagate.source.type` adds. */

@@ -28,7 +28,7 @@ import {
   sourceLength,
   sourceTextKind,
   vectorText,
-  type ColumnType,
+  type SinkColumnType,
   type TypeMapping,
 } from './column-type.ts'
 import {
@@ -69,7 +69,7 @@ export class MysqlTypes implements TypeMapping {
     this.#isMariadb = isMariadb
   }
 
-  typeOf(schema: Schema, isKey: boolean): ColumnType | null {
+  typeOf(schema: Schema, isKey: boolean): SinkColumnType | null {
     if (/^(?:BIGINT|INT8) UNSIGNED(?: ZEROFILL)?$/i.test(sourceColumn(schema, 'type') ?? '')) {
       return unsignedType(schema)
     }
@@ -82,12 +82,12 @@ export class MysqlTypes implements TypeMapping {
   }
 
   /** The function of a geometry takes two arguments. */
-  expressionOf({ wrap, bind }: ColumnType): WrittenColumn['expression'] {
+  expressionOf({ wrap, bind }: SinkColumnType): WrittenColumn['expression'] {
     if (wrap === undefined || bind !== geometryOf) return wrap
     return (parameter) => (parameter === 'null' ? parameter : wrap(parameter))
   }
 
-  #temporalType(schema: Schema): ColumnType | null {
+  #temporalType(schema: Schema): SinkColumnType | null {
     const counted = COUNTED_TYPES.get(schema.name)
     if (counted !== undefined) return this.#countedType(schema, counted)
     const temporal = this.#temporal
@@ -114,7 +114,7 @@ export class MysqlTypes implements TypeMapping {
     }
   }
 
-  #countedType(schema: Schema, counted: CountedType): ColumnType {
+  #countedType(schema: Schema, counted: CountedType): SinkColumnType {
     const temporal = this.#temporal
     const { kind } = counted
     // Debezium's times of day are sent as timestamps.
@@ -133,7 +133,7 @@ export class MysqlTypes implements TypeMapping {
     }
   }
 
-  #logicalType(schema: Schema): ColumnType | null {
+  #logicalType(schema: Schema): SinkColumnType | null {
     switch (schema.name) {
       case DECIMAL_NAME:
         return plainType(schema, () => decimalSql('decimal', schema))
@@ -169,7 +169,7 @@ export class MysqlTypes implements TypeMapping {
     }
   }
 
-  #vectorType(schema: Schema, mariadbLength: number): ColumnType {
+  #vectorType(schema: Schema, mariadbLength: number): SinkColumnType {
     const length = sourceLength(schema) || (this.#isMariadb ? mariadbLength : 0)
     const parse = this.#isMariadb ? 'VEC_FromText' : 'STRING_TO_VECTOR'
     return {
@@ -180,14 +180,14 @@ export class MysqlTypes implements TypeMapping {
   }
 }
 
-const JSON_TYPE: ColumnType = {
+const JSON_TYPE: SinkColumnType = {
   sql: () => 'json',
   literal: noLiteral,
   wrap: (parameter) => `CAST(${parameter} AS json)`,
 }
 
 /** A value of a primitive type, without a conversion. */
-function plainType(schema: Schema, sql: () => string): ColumnType {
+function plainType(schema: Schema, sql: () => string): SinkColumnType {
   const literal = (value: Value): string => {
     if (typeof value === 'string') return quoteDefault(value.replaceAll('\\', '\\\\'))
     return typeof value === 'boolean' ? String(Number(value)) : numberText(value, schema)
@@ -196,7 +196,7 @@ function plainType(schema: Schema, sql: () => string): ColumnType {
   return { sql, literal, bind: (value) => Number(numberText(value, schema)) }
 }
 
-function unsignedType(schema: Schema): ColumnType {
+function unsignedType(schema: Schema): SinkColumnType {
   const bind = (value: Value): bigint => {
     const text = typeof value === 'string' ? value : numberText(value, schema)
     if (!/^-?\d+$/.test(text)) throw new DataError('A BIGINT UNSIGNED must be an integer')
@@ -205,19 +205,19 @@ function unsignedType(schema: Schema): ColumnType {
   return { sql: () => 'bigint unsigned', literal: (value) => String(bind(value)), bind }
 }
 
-function geometryType(schema: Schema, name: string): ColumnType {
+function geometryType(schema: Schema, name: string): SinkColumnType {
   const wrap = (parameter: string): string => `ST_GeomFromWKB(${parameter})`
   return { ...plainType(schema, () => name), bind: geometryOf, wrap }
 }
 
-function sourceType(schema: Schema): ColumnType | null {
+function sourceType(schema: Schema): SinkColumnType | null {
   const source = sourceColumn(schema, 'type') ?? ''
   if (source === 'BOOLEAN') return plainType(schema, () => source)
   if (!/^(?:TINYINT|MEDIUMINT|INTEGER)$/.test(source)) return null
   return plainType(schema, () => sized(source, sourceLength(schema)))
 }
 
-function connectType(schema: Schema, isKey: boolean): ColumnType | null {
+function connectType(schema: Schema, isKey: boolean): SinkColumnType | null {
   switch (schema.type) {
     case 'MAP':
       return { ...JSON_TYPE, bind: (map) => jsonText(map, schema) }

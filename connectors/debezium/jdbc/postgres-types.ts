@@ -29,7 +29,7 @@ import {
   structField,
   UNLIMITED,
   vectorText,
-  type ColumnType,
+  type SinkColumnType,
   type TypeMapping,
 } from './column-type.ts'
 import {
@@ -81,7 +81,7 @@ export class PostgresTypes implements TypeMapping {
     this.#hasUntypedStrings = hasUntypedStrings
   }
 
-  typeOf(schema: Schema, isKey: boolean): ColumnType | null {
+  typeOf(schema: Schema, isKey: boolean): SinkColumnType | null {
     return (
       this.#temporalType(schema) ??
       this.#logicalType(schema, isKey) ??
@@ -92,7 +92,7 @@ export class PostgresTypes implements TypeMapping {
 
   /** The driver sends null without a type. */
   expressionOf(
-    { sentAs, wrap }: ColumnType,
+    { sentAs, wrap }: SinkColumnType,
     column: string,
     isAlwaysNull: boolean,
   ): WrittenColumn['expression'] {
@@ -103,7 +103,7 @@ export class PostgresTypes implements TypeMapping {
     return (parameter) => outer?.(`${parameter}::${sentAs}`) ?? `${parameter}::${sentAs}`
   }
 
-  #temporalType(schema: Schema): ColumnType | null {
+  #temporalType(schema: Schema): SinkColumnType | null {
     const counted = COUNTED_TYPES.get(schema.name)
     if (counted !== undefined) return this.#countedType(schema, counted)
     const temporal = this.#temporal
@@ -124,7 +124,7 @@ export class PostgresTypes implements TypeMapping {
     return { ...base, sql, bind, sentAs: undefined, wrap: castTo('timestamptz') }
   }
 
-  #countedType(schema: Schema, counted: CountedType): ColumnType {
+  #countedType(schema: Schema, counted: CountedType): SinkColumnType {
     const temporal = this.#temporal
     const { kind } = counted
     // Debezium's times of day are sent as timestamps.
@@ -147,7 +147,7 @@ export class PostgresTypes implements TypeMapping {
     }
   }
 
-  #logicalType(schema: Schema, isKey: boolean): ColumnType | null {
+  #logicalType(schema: Schema, isKey: boolean): SinkColumnType | null {
     const cast = CAST_NAMES.get(schema.name)
     if (cast !== undefined) return castType(schema, cast)
     const vector = VECTOR_NAMES.get(schema.name)
@@ -192,7 +192,7 @@ export class PostgresTypes implements TypeMapping {
     }
   }
 
-  #geometryType(schema: Schema, sql: string): ColumnType {
+  #geometryType(schema: Schema, sql: string): SinkColumnType {
     const wrap = (parameter: string): string => {
       const list = `(${parameter}::text[])`
       const call = `${this.#postgis}.ST_GeomFromWKB(${list}[1]::bytea, ${list}[2]::integer)`
@@ -201,7 +201,7 @@ export class PostgresTypes implements TypeMapping {
     return { literal: plainType(schema).literal, sql: () => sql, bind: geometryOf, wrap }
   }
 
-  #connectType(schema: Schema, isKey: boolean): ColumnType | null {
+  #connectType(schema: Schema, isKey: boolean): SinkColumnType | null {
     switch (schema.type) {
       case 'STRUCT':
         return null
@@ -220,7 +220,7 @@ export class PostgresTypes implements TypeMapping {
   }
 
   /** The original does not convert the elements, and looks their type up by its complete name. */
-  #arrayType(schema: Schema, isKey: boolean): ColumnType | null {
+  #arrayType(schema: Schema, isKey: boolean): SinkColumnType | null {
     const { valueSchema } = schema
     const element = this.typeOf(valueSchema, isKey)?.sql()
     if (element === undefined) return null
@@ -236,7 +236,7 @@ export class PostgresTypes implements TypeMapping {
 }
 
 /** A value of a primitive type, without a conversion. */
-function plainType(schema: Schema): ColumnType {
+function plainType(schema: Schema): SinkColumnType {
   const sentAs = PRIMITIVES[schema.type]
   const literal = (value: Value): string => {
     if (typeof value === 'string') return `E${quoteDefault(value.replaceAll('\\', '\\\\'))}`
@@ -248,7 +248,11 @@ function plainType(schema: Schema): ColumnType {
   return { sql: () => sentAs ?? '', literal, bind, sentAs }
 }
 
-function castType(schema: Schema, name: string, toText?: (value: Value) => Parameter): ColumnType {
+function castType(
+  schema: Schema,
+  name: string,
+  toText?: (value: Value) => Parameter,
+): SinkColumnType {
   const type = { ...plainType(schema), sql: () => name, wrap: castTo(name) }
   return toText === undefined ? type : { ...type, bind: toText, sentAs: 'varchar' }
 }
@@ -257,11 +261,15 @@ function castTo(name: string): (parameter: string) => string {
   return (parameter) => `CAST(${parameter} AS ${name})`
 }
 
-function vectorType(schema: Schema, name: string, toText: (value: Value) => string): ColumnType {
+function vectorType(
+  schema: Schema,
+  name: string,
+  toText: (value: Value) => string,
+): SinkColumnType {
   return { ...castType(schema, name, toText), sql: () => sized(name, sourceLength(schema)) }
 }
 
-function sourceType(schema: Schema): ColumnType | null {
+function sourceType(schema: Schema): SinkColumnType | null {
   const source = sourceColumn(schema, 'type') ?? ''
   if (CAST_SOURCE_TYPES.test(source)) return castType(schema, source)
   if (RANGE_SOURCE_TYPES.test(source)) {
@@ -273,7 +281,7 @@ function sourceType(schema: Schema): ColumnType | null {
   return { ...plainType(schema), sql: () => source, literal: noLiteral }
 }
 
-function bitType(schema: Schema): ColumnType {
+function bitType(schema: Schema): SinkColumnType {
   const source = sourceColumn(schema, 'type')
   const length = integerOf(schema.parameters?.length)
   const bind = (value: Value): string =>

@@ -12,7 +12,7 @@ import {
 } from '../../jdbc/preview/offline-connection.ts'
 import { OfflineDatabase, OfflineSession } from '../../jdbc/preview/offline-database.ts'
 import { SqlPreview, type OfflineSink } from '../../jdbc/preview/sql-preview.ts'
-import { ChangeReader, type Change, type KeyedChange } from './change-reader.ts'
+import { ChangeReader, type SinkChange, type KeyedChange } from './change-reader.ts'
 import { connectionValuesOf, debeziumJdbcSettings } from './sink-settings.ts'
 import { describeWriteFailure, TargetTables } from './target-tables.ts'
 
@@ -65,7 +65,7 @@ class OfflineDebeziumSink implements OfflineSink {
     }
   }
 
-  async #truncate({ table }: Change): Promise<OfflineSession> {
+  async #truncate({ table }: SinkChange): Promise<OfflineSession> {
     const session = new OfflineSession(this.database, { isNew: false, columns: [] })
     await this.#tables.truncate(session, table)
     return session

@@ -16,7 +16,7 @@ import { Database, QueryTimeoutError } from '../../jdbc/database.ts'
 import type { Session } from '../../jdbc/dialect.ts'
 import { rewriteDifferenceOf } from '../../jdbc/dialects/merged-rows.ts'
 import { ChangeBuffer } from './change-buffer.ts'
-import { ChangeReader, type Change, type KeyedChange } from './change-reader.ts'
+import { ChangeReader, type SinkChange, type KeyedChange } from './change-reader.ts'
 import { connectionValuesOf, debeziumJdbcSettings, type SinkValues } from './sink-settings.ts'
 import { describeWriteFailure, TargetTables } from './target-tables.ts'
 
@@ -80,7 +80,7 @@ export class DebeziumJdbcSinkTask implements SinkTask {
     this.stop()
   }
 
-  async #add(unkeyed: Change, kind: 'write' | 'delete'): Promise<void> {
+  async #add(unkeyed: SinkChange, kind: 'write' | 'delete'): Promise<void> {
     const change = withPosition(unkeyed.record, () => this.#reader.withKey(unkeyed))
     const reduces = this.#values['use.reduction.buffer'] && change.layout.keys.length > 0
     const opposite = this.#buffers[kind === 'write' ? 'delete' : 'write'].get(change.table)
@@ -103,7 +103,7 @@ export class DebeziumJdbcSinkTask implements SinkTask {
     return await this.#retry(change.table, (session) => this.#tables.prepare(session, change))
   }
 
-  async #truncate({ table }: Change): Promise<void> {
+  async #truncate({ table }: SinkChange): Promise<void> {
     await this.#flushAll()
     await this.#retry(table, (session) => this.#tables.truncate(session, table))
   }

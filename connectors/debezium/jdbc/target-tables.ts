@@ -19,7 +19,7 @@ import type {
 import { mysqlLiteral } from '../../jdbc/dialects/mysql-session.ts'
 import { splitTableName } from '../../jdbc/table-names.ts'
 import { valuesOf, type KeyedChange } from './change-reader.ts'
-import { sourceColumn, type ColumnType, type TypeMapping } from './column-type.ts'
+import { sourceColumn, type SinkColumnType, type TypeMapping } from './column-type.ts'
 import { MysqlTypes } from './mysql-types.ts'
 import { PostgresTypes } from './postgres-types.ts'
 import { flavorOf, type SinkValues } from './sink-settings.ts'
@@ -37,7 +37,7 @@ export interface TargetTable {
   readonly columns: ReadonlyMap<string, string>
 }
 
-export interface Batch {
+export interface TargetBatch {
   readonly statement: WriteStatement
   readonly rows: readonly (readonly Parameter[])[]
 }
@@ -103,7 +103,7 @@ export class TargetTables {
   }
 
   /** The changes have the kind and the layout of `first`. */
-  batchOf(table: TargetTable, first: KeyedChange, changes: readonly KeyedChange[]): Batch {
+  batchOf(table: TargetTable, first: KeyedChange, changes: readonly KeyedChange[]): TargetBatch {
     const { keys, values } = first.layout
     const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
     const kind = first.kind === 'delete' ? 'delete' : mode
@@ -115,7 +115,7 @@ export class TargetTables {
     const types = fields.map((field) => this.typeOf(field, false))
     const rows = changes.map((change) =>
       valuesOf(change).map((value, index) => {
-        const { bind } = types[index] as ColumnType
+        const { bind } = types[index] as SinkColumnType
         if (value === null || bind === undefined) return value as Parameter
         return forField(fields[index] as Field, () => bind(value))
       }),
@@ -126,7 +126,7 @@ export class TargetTables {
       if (typeName === undefined) throw this.#missingColumn([field], 'this record cannot add it')
       const isAlwaysNull = rows.every((row) => row[index] === null)
       const expression = this.#types.expressionOf(
-        types[index] as ColumnType,
+        types[index] as SinkColumnType,
         typeName,
         isAlwaysNull,
       )
@@ -239,7 +239,7 @@ export class TargetTables {
     return `${this.#identifier(name)} ${sql} ${constraint}`
   }
 
-  typeOf({ name, schema }: Field, isKey: boolean): ColumnType {
+  typeOf({ name, schema }: Field, isKey: boolean): SinkColumnType {
     const type = this.#types.typeOf(schema, isKey)
     if (type !== null) return type
     const kind = schema.name === null ? schema.type : `${schema.type} (${schema.name})`

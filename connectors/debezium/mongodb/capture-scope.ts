@@ -11,7 +11,7 @@ export const SYSTEM_DATABASES: ReadonlySet<string> = new Set(['admin', 'config',
 const MAX_CACHED_COLLECTIONS = 10_000
 
 /** The settings of a task and the collections that they select. It outlives reconnects. */
-export class CaptureScope {
+export class MongoCaptureScope {
   readonly values: MongoValues & CaptureValues
   readonly properties: Properties
   readonly context: SourceTaskContext

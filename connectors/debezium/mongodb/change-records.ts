@@ -6,9 +6,9 @@ import {
   type SourceMap,
   type Struct,
 } from '../../../connect/api/index.ts'
-import type { ChangeEmitter, Message } from '../common/change-emitter.ts'
+import type { ChangeEmitter, UnpositionedRecord } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MongoCaptureScope } from './capture-scope.ts'
 import { strictJson, type CapturedCollection } from './captured-collection.ts'
 import type { ChangeEvent } from './change-stream.ts'
 import { ORIGINAL } from './mongodb-settings.ts'
@@ -31,13 +31,13 @@ export const OPERATIONS: ReadonlyMap<string, string> = new Map([
 
 /** Queues the records of one session. */
 export class ChangeRecords {
-  readonly #scope: CaptureScope
+  readonly #scope: MongoCaptureScope
   readonly #emitter: ChangeEmitter
   /** The entries that the open transaction adds to each offset. */
   #transaction: Record<string, string | number> = {}
   #lastTime = { sec: 0, ord: -1 }
 
-  constructor(scope: CaptureScope, emitter: ChangeEmitter) {
+  constructor(scope: MongoCaptureScope, emitter: ChangeEmitter) {
     this.#scope = scope
     this.#emitter = emitter
   }
@@ -163,7 +163,9 @@ export class ChangeRecords {
     const { values, context } = this.#scope
     const { headers } = this.#emitter
     const fields = [before, after, update, source, op, Math.floor(context.nowMs()), transaction]
-    const messages: Message[] = [{ topic, key, value: structOf(envelopeSchema, fields), headers }]
+    const messages: UnpositionedRecord[] = [
+      { topic, key, value: structOf(envelopeSchema, fields), headers },
+    ]
     if (op === 'd' && values['tombstones.on.delete'])
       messages.push({ topic, key, value: null, headers })
     const updated = update?.get('updatedFields') as string | null | undefined

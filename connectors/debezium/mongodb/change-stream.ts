@@ -4,7 +4,7 @@ import { splitList } from '../../../src/base/split-list.ts'
 import { ConnectError } from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MongoCaptureScope } from './capture-scope.ts'
 import { HISTORY_LOST, isRetriable } from './connection.ts'
 import { choiceOf, parsePipeline } from './mongodb-settings.ts'
 
@@ -36,11 +36,11 @@ export interface ChangeListener {
   onIdle(token: Uint8Array): Promise<void>
 }
 
-export class ChangeStream {
-  readonly #scope: CaptureScope
+export class MongoChangeStream {
+  readonly #scope: MongoCaptureScope
   readonly #connection: MongoConnection
 
-  constructor(scope: CaptureScope, connection: MongoConnection) {
+  constructor(scope: MongoCaptureScope, connection: MongoConnection) {
     this.#scope = scope
     this.#connection = connection
   }
@@ -161,7 +161,7 @@ export class ChangeStream {
   }
 }
 
-function conditionsOf({ values, signalCollection }: CaptureScope): Document[] {
+function conditionsOf({ values, signalCollection }: MongoCaptureScope): Document[] {
   const types = Object.entries(OPERATION_TYPES).flatMap(([op, names]) =>
     values['skipped.operations'].includes(op) ? [] : names,
   )

@@ -28,7 +28,7 @@ import { applyToEvent, pipelineProblem } from '../../databases/mongodb-preview/s
 import { nameFilter } from '../common/name-filters.ts'
 import type { PreviewTables } from '../common/preview-inputs.ts'
 import { PreviewRecorder, topicPrefixClaim } from '../common/preview-recorder.ts'
-import { CaptureScope, readCaptureValues } from './capture-scope.ts'
+import { MongoCaptureScope, readCaptureValues } from './capture-scope.ts'
 import { ChangeRecords, OPERATIONS } from './change-records.ts'
 import { ENCODED_FIELDS, type ChangeEvent } from './change-stream.ts'
 import { choiceOf, parsePipeline, URI } from './mongodb-settings.ts'
@@ -46,7 +46,7 @@ export class MongoPreview implements SourcePreview {
   readonly needsServer = ['the login and its privileges', 'the replica set']
   readonly claims: readonly Claim[]
   readonly #recorder: PreviewRecorder
-  readonly #scope: CaptureScope
+  readonly #scope: MongoCaptureScope
   readonly #collections: PreviewTables
   readonly #stages: readonly BsonDocument[]
   readonly #images: Pick<EventOptions, 'hasPostImage' | 'hasPreImage'>
@@ -57,7 +57,7 @@ export class MongoPreview implements SourcePreview {
     const values = readCaptureValues(offline)
     this.claims = [topicPrefixClaim(values)]
     this.#recorder = new PreviewRecorder('mongodb', values, context)
-    this.#scope = new CaptureScope(offline, this.#recorder.context)
+    this.#scope = new MongoCaptureScope(offline, this.#recorder.context)
     this.#collections = previewCollections(this.#scope)
     this.#images = {
       hasPostImage: values['capture.mode'].includes('update_full'),

@@ -5,9 +5,9 @@ import type { MongoConnection } from '../../databases/mongodb.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import type { Signals } from '../signals/signals.ts'
-import { CaptureScope } from './capture-scope.ts'
+import { MongoCaptureScope } from './capture-scope.ts'
 import { ChangeRecords, OPERATIONS } from './change-records.ts'
-import { ChangeStream } from './change-stream.ts'
+import { MongoChangeStream } from './change-stream.ts'
 import { checkTopology, createClient, DRIVER_USER, isRetriable } from './connection.ts'
 import { ORIGINAL } from './mongodb-settings.ts'
 import { isInSnapshot, offsetAt, tokenOf } from './offsets.ts'
@@ -24,7 +24,7 @@ interface Start {
 export function createMongoTask(): SourceTask {
   return new CaptureTask((properties, context) => {
     requireDrivers(DRIVER_USER, ['mongodb'])
-    const scope = new CaptureScope(properties, context)
+    const scope = new MongoCaptureScope(properties, context)
     return {
       connector: 'mongodb',
       values: scope.values,
@@ -36,14 +36,14 @@ export function createMongoTask(): SourceTask {
 
 class MongoSession implements CaptureSession {
   isStreaming = false
-  readonly #scope: CaptureScope
+  readonly #scope: MongoCaptureScope
   readonly #emitter: ChangeEmitter
   readonly #signals: Signals
   readonly #policy: SnapshotPolicy
   #connection: MongoConnection | null = null
   #isDestroyed = false
 
-  constructor(scope: CaptureScope, emitter: ChangeEmitter, signals: Signals) {
+  constructor(scope: MongoCaptureScope, emitter: ChangeEmitter, signals: Signals) {
     this.#scope = scope
     this.#emitter = emitter
     this.#signals = signals
@@ -77,7 +77,7 @@ class MongoSession implements CaptureSession {
   async #capture(connection: MongoConnection): Promise<void> {
     const [scope, emitter, signals] = [this.#scope, this.#emitter, this.#signals]
     const { values, context } = scope
-    const stream = new ChangeStream(scope, connection)
+    const stream = new MongoChangeStream(scope, connection)
     const records = new ChangeRecords(scope, emitter)
     const session = connection.client.startSession({ causalConsistency: true })
     const start = await this.#findStart(stream, session)
@@ -114,7 +114,7 @@ class MongoSession implements CaptureSession {
     })
   }
 
-  async #findStart(stream: ChangeStream, session: ClientSession): Promise<Start> {
+  async #findStart(stream: MongoChangeStream, session: ClientSession): Promise<Start> {
     const { context, hasTakenSnapshot } = this.#scope
     const { snapshots, discardsLostOffset } = this.#policy
     const { offset } = this.#emitter
@@ -149,7 +149,7 @@ class MongoSession implements CaptureSession {
 }
 
 /** Reads the text, because a timestamp does not fit in a `number`. */
-function startTimeOf({ values, properties }: CaptureScope): bigint | null {
+function startTimeOf({ values, properties }: MongoCaptureScope): bigint | null {
   const name = 'capture.start.op.time'
   return values[name] === -1 ? null : BigInt(properties[name] ?? 0)
 }

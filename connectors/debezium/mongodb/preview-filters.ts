@@ -3,14 +3,14 @@ import { splitList } from '../../../src/base/split-list.ts'
 import { filterProblems, type FilterProblem, type NameLevel } from '../common/filter-problems.ts'
 import { splitPatterns } from '../common/name-filters.ts'
 import { PreviewTables } from '../common/preview-inputs.ts'
-import { SYSTEM_DATABASES, type CaptureScope } from './capture-scope.ts'
+import { SYSTEM_DATABASES, type MongoCaptureScope } from './capture-scope.ts'
 import { namespacePatternOf } from './field-rules.ts'
 import { choiceOf, FILTER_OVERRIDES, ORIGINAL, type MongoValues } from './mongodb-settings.ts'
 
 const NOUNS = ['database', 'collection'] as const
 const SNAPSHOT_LIST = 'snapshot.include.collection.list'
 
-export function previewCollections(scope: CaptureScope): PreviewTables {
+export function previewCollections(scope: MongoCaptureScope): PreviewTables {
   const { values, target } = scope
   const [database, collection] = target
   const levels = levelsOf(values).map((level) =>
@@ -31,7 +31,7 @@ export function previewCollections(scope: CaptureScope): PreviewTables {
   })
 }
 
-export function collectionFilterProblems(scope: CaptureScope): readonly FilterProblem[] {
+export function collectionFilterProblems(scope: MongoCaptureScope): readonly FilterProblem[] {
   const { values } = scope
   const rulesIn = (list: string | null): string[] => [
     ...new Set(splitList(list).map(namespacePatternOf)),
@@ -56,7 +56,7 @@ export function collectionFilterProblems(scope: CaptureScope): readonly FilterPr
   return [...problems, ...targetProblems(scope), ...matchModeProblems(values)]
 }
 
-function targetProblems({ values, target }: CaptureScope): FilterProblem[] {
+function targetProblems({ values, target }: MongoCaptureScope): FilterProblem[] {
   const [database, collection] = target
   if (database === undefined) return []
 

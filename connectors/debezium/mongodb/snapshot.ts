@@ -7,13 +7,13 @@ import type { ChangeEmitter } from '../common/change-emitter.ts'
 import { nameFilter } from '../common/name-filters.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
 import type { Signals } from '../signals/signals.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MongoCaptureScope } from './capture-scope.ts'
 import type { CapturedCollection } from './captured-collection.ts'
 import type { ChangeRecords, Content } from './change-records.ts'
 import { FILTER_OVERRIDES, filteredCollections } from './mongodb-settings.ts'
 
 export interface SnapshotOptions {
-  readonly scope: CaptureScope
+  readonly scope: MongoCaptureScope
   readonly connection: MongoConnection
   /** The session that found the offset. Causal consistency makes the reads see all changes before it. */
   readonly session: ClientSession

@@ -1,6 +1,6 @@
 import { ConnectError, warnOnce, type SourceMap, type Struct } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
-import type { Change, ChangeEmitter } from '../common/change-emitter.ts'
+import type { RowChange, ChangeEmitter } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { SnapshotSource } from '../signals/snapshot-source.ts'
@@ -18,14 +18,14 @@ import {
 } from './binlog/events.ts'
 import { GtidSet } from './binlog/gtid-set.ts'
 import { readTableMap } from './binlog/row-decoder.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import { emptyTable, qualifiedName, type Catalog, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
-import { applyStatement, isDml, type SchemaChange, type Statement } from './ddl/statements.ts'
+import { applyStatement, isDml, type SchemaChange, type DdlStatement } from './ddl/statements.ts'
 import { recoverDefinitions } from './definition-recovery.ts'
 import { isLaterFile, writeOffset, type BinlogPosition, type Offset } from './offsets.ts'
 import { SchemaChangeEvents } from './schema-change-events.ts'
-import type { Server } from './server.ts'
+import type { MysqlServer } from './server.ts'
 import { TableMaps } from './table-maps.ts'
 
 interface Transaction extends BinlogPosition {
@@ -44,12 +44,12 @@ const STANDALONE_FLAG = 1
 
 /** Turns binlog events into records, and keeps the catalog in step with the position. */
 export class BinlogStream {
-  readonly #scope: CaptureScope
-  readonly #server: Server
+  readonly #scope: MysqlCaptureScope
+  readonly #server: MysqlServer
   readonly #emitter: ChangeEmitter
   readonly #signals: Signals
   /** The rows of the signal table in the current event. */
-  readonly #signalRows: Change<Cell>[] = []
+  readonly #signalRows: RowChange<Cell>[] = []
   readonly #catalog: Catalog
   readonly #start: Offset
   readonly #tables: TableMaps
@@ -69,8 +69,8 @@ export class BinlogStream {
   #hasWarned = false
 
   constructor(
-    scope: CaptureScope,
-    server: Server,
+    scope: MysqlCaptureScope,
+    server: MysqlServer,
     emitter: ChangeEmitter,
     signals: Signals,
     catalog: Catalog,
@@ -269,7 +269,7 @@ export class BinlogStream {
   }
 
   /** Every record but the last keeps the previous offset, so a restart repeats the statement. */
-  #processStatement(event: BinlogEvent, statement: Statement): void {
+  #processStatement(event: BinlogEvent, statement: DdlStatement): void {
     const emitter = this.#emitter
     if (isDml(statement)) this.#warnOfStatementFormat(event)
     // Debezium reports the time of a statement in whole milliseconds.

@@ -25,12 +25,12 @@ import { ConnectionZone } from './connection-zone.ts'
 import { ColumnConverters } from './converters.ts'
 import type { MysqlValues } from './mysql-settings.ts'
 import { checkDefinition, publishedColumn } from './published-columns.ts'
-import { listTables, type Server } from './server.ts'
+import { listTables, type MysqlServer } from './server.ts'
 
 const BUILT_IN_DATABASES = /^(?:mysql|performance_schema|sys|information_schema)$/i
 
 /** Decides which tables a task captures, and builds their schemas. It outlives reconnects. */
-export class CaptureScope {
+export class MysqlCaptureScope {
   readonly values: MysqlValues
   readonly context: SourceTaskContext
   readonly source: SourceBlock
@@ -93,7 +93,7 @@ export class CaptureScope {
     return !this.#isIgnored(database) && (!isCapturedOnly || this.#includesDatabase(database))
   }
 
-  async checkServer(server: Server): Promise<void> {
+  async checkServer(server: MysqlServer): Promise<void> {
     if (server.isMariadb) {
       rejectDifference(
         this.context,

@@ -1,11 +1,11 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { ConnectError } from '../../../connect/api/index.ts'
-import type { ColumnType } from './column-types.ts'
+import type { MysqlColumnType } from './column-types.ts'
 
 /** Columns and tables are stored in offsets as JSON, so their property names must not change. */
 export interface Column {
   readonly name: string
-  readonly type: ColumnType
+  readonly type: MysqlColumnType
   /** As in Debezium's schema change events, such as `INT UNSIGNED`. */
   readonly typeName: string
   readonly isUnsigned: boolean

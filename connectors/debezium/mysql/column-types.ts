@@ -92,4 +92,4 @@ export const COLUMN_TYPES = {
   omitted: { jdbcType: 1111, wire: Wire.STRING, names: 'INET4,INET6' },
 } as const satisfies Record<string, TypeInfo>
 
-export type ColumnType = keyof typeof COLUMN_TYPES
+export type MysqlColumnType = keyof typeof COLUMN_TYPES

@@ -5,7 +5,7 @@ import { findTimeZone, UTC, type TimeZone } from '../../common/time-zone.ts'
 import type { TableDefinition } from '../common/captured-table.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import type { Cell, Timestamp } from './cells.ts'
-import type { Server } from './server.ts'
+import type { MysqlServer } from './server.ts'
 
 const SETTING = 'database.connectionTimeZone'
 const WEEK_SECONDS = 604_800
@@ -35,7 +35,7 @@ export class ConnectionZone {
     return this.#name === 'LOCAL' ? UTC : findTimeZone(this.#name)
   }
 
-  async compareWith(server: Server): Promise<void> {
+  async compareWith(server: MysqlServer): Promise<void> {
     const zone = this.#zone
     if (zone === null || this.#setsSessionZone) return
 

@@ -35,7 +35,7 @@ const DAY_SECONDS = 86_400
 const RAW = { rowsAsArray: true, typeCast: false } as const
 
 /** A connection whose results are unparsed. */
-export class Connection {
+export class MysqlRawConnection {
   readonly #driver: DriverConnection
   readonly #core: CallbackConnection & { readonly stream: Socket }
 
@@ -104,7 +104,7 @@ export class Connection {
 }
 
 /** Opens a session's connections, and owns their sockets so that all can be destroyed at once. */
-export class Connections {
+export class MysqlConnections {
   readonly #values: MysqlValues
   readonly #address: DatabaseAddress
   readonly #sockets = new Set<Socket>()
@@ -115,10 +115,10 @@ export class Connections {
     this.#address = address
   }
 
-  async open(): Promise<Connection> {
+  async open(): Promise<MysqlRawConnection> {
     const stream = (): Socket => this.#openSocket()
     const allowPublicKeyRetrieval = this.#values['database.allowPublicKeyRetrieval']
-    const connection = new Connection(
+    const connection = new MysqlRawConnection(
       await connectMysql(this.#address, { stream, allowPublicKeyRetrieval }),
     )
     const statements = this.#values['database.initial.statements'].match(/(?:[^;]|;;)+/g) ?? []
@@ -134,7 +134,7 @@ export class Connections {
   }
 
   /** Like `open`, with the session settings that the parsers of results and definitions expect. */
-  async openForReading(): Promise<Connection> {
+  async openForReading(): Promise<MysqlRawConnection> {
     const connection = await this.open()
     await connection.query(
       "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1",

@@ -12,7 +12,7 @@ import {
   type Properties,
   type Value,
 } from '../../../connect/api/index.ts'
-import type { Column as MappedColumn, TableDefinition } from '../common/captured-table.ts'
+import type { CapturedColumn as MappedColumn, TableDefinition } from '../common/captured-table.ts'
 import { componentsOf } from '../common/component-settings.ts'
 import { matchesAny, nameFilter } from '../common/name-filters.ts'
 import { ORIGINAL } from '../common/original-validation.ts'

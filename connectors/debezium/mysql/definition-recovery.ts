@@ -1,9 +1,9 @@
 import type { DumpStart } from './binlog/binlog-dump.ts'
 import { isQuery, readQuery } from './binlog/events.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import { Catalog, type TableName } from './catalog.ts'
 import { applyStatement } from './ddl/statements.ts'
-import { listDatabases, listTables, type Server } from './server.ts'
+import { listDatabases, listTables, type MysqlServer } from './server.ts'
 
 /** A table whose definition could not be recovered. An empty name stands for its database. */
 interface Omission {
@@ -18,8 +18,8 @@ interface Omission {
  * Returns the omissions, by `Catalog.idOf`.
  */
 export async function recoverDefinitions(
-  scope: CaptureScope,
-  server: Server,
+  scope: MysqlCaptureScope,
+  server: MysqlServer,
   catalog: Catalog,
   isWanted: (table: TableName) => boolean,
   from: DumpStart,
@@ -54,8 +54,8 @@ export async function recoverDefinitions(
 
 /** Describes the DDL after a position, by `Catalog.idOf`. */
 async function findChanges(
-  { values }: CaptureScope,
-  server: Server,
+  { values }: MysqlCaptureScope,
+  server: MysqlServer,
   catalog: Catalog,
   from: DumpStart,
 ): Promise<ReadonlyMap<string, Omission>> {

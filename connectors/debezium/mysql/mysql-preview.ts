@@ -8,7 +8,7 @@ import {
   type Struct,
 } from '../../../connect/api/index.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
-import type { Operation } from '../common/change-emitter.ts'
+import type { ChangeOperation } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'
 import { PreviewRecorder, topicPrefixClaim } from '../common/preview-recorder.ts'
 import {
@@ -27,7 +27,7 @@ import {
   type SampleTable,
 } from '../common/sample-table.ts'
 import { readSettings } from '../common/shared-settings.ts'
-import { CaptureScope } from './capture-scope.ts'
+import { MysqlCaptureScope } from './capture-scope.ts'
 import { Catalog, type Table } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { applyStatement, type SchemaChange } from './ddl/statements.ts'
@@ -64,7 +64,7 @@ const TYPE_NAMES: Readonly<Record<SampleKind, string>> = {
 export function createMysqlPreview(properties: Properties, context: PreviewContext): SourcePreview {
   const values = readSettings(mysqlSettings, properties)
   const recorder = new PreviewRecorder('mysql', values, context)
-  const scope = new CaptureScope(values, properties, recorder.context)
+  const scope = new MysqlCaptureScope(values, properties, recorder.context)
   const mode = values['snapshot.mode']
   const streams = mode !== 'initial_only'
 
@@ -123,7 +123,7 @@ function claimsOf(values: MysqlValues, streams: boolean): readonly Claim[] {
 
 function createTable(
   sample: SampleTable,
-  scope: CaptureScope,
+  scope: MysqlCaptureScope,
   recorder: PreviewRecorder,
 ): PreviewTable {
   const { emitter, timestampMs } = recorder
@@ -153,7 +153,7 @@ function createTable(
     ]
     return scope.source.create(timestampMs * 1000, marker, database, null, own)
   }
-  const send = (op: Operation, before: SampleRow | null, after: SampleRow | null): void =>
+  const send = (op: ChangeOperation, before: SampleRow | null, after: SampleRow | null): void =>
     emitter.change({
       table: captured,
       op,

@@ -14,18 +14,18 @@ import { readSettings } from '../common/shared-settings.ts'
 import type { Signals } from '../signals/signals.ts'
 import { BinlogStream } from './binlog-stream.ts'
 import { BinlogUnavailableError } from './binlog/binlog-dump.ts'
-import { CaptureScope } from './capture-scope.ts'
-import { addressOf, Connections, isRetriable, type Connection } from './connections.ts'
+import { MysqlCaptureScope } from './capture-scope.ts'
+import { addressOf, MysqlConnections, isRetriable, type MysqlRawConnection } from './connections.ts'
 import { mysqlSettings } from './mysql-settings.ts'
 import { isInSnapshot, readOffset, writeOffset } from './offsets.ts'
 import { MysqlRowReader } from './row-reader.ts'
-import { Server } from './server.ts'
+import { MysqlServer } from './server.ts'
 import { MysqlSnapshotSource } from './snapshot-source.ts'
 import { Snapshot } from './snapshot.ts'
 
 /** What the sessions of one task share. */
 interface TaskState {
-  readonly scope: CaptureScope
+  readonly scope: MysqlCaptureScope
   readonly address: DatabaseAddress
   readonly serverId: number
   hasTakenSnapshot: boolean
@@ -40,7 +40,7 @@ export function createMysqlTask(): SourceTask {
     requireDrivers('The Debezium MySQL connector', ['mysql2'])
     const values = readSettings(mysqlSettings, properties)
     const task: TaskState = {
-      scope: new CaptureScope(values, properties, context),
+      scope: new MysqlCaptureScope(values, properties, context),
       address: addressOf(values),
       serverId: values['database.server.id'] ?? randomInt(2 ** 16, 2 ** 32),
       hasTakenSnapshot: false,
@@ -58,18 +58,18 @@ class MysqlSession implements CaptureSession {
   readonly #task: TaskState
   readonly #emitter: ChangeEmitter
   readonly #signals: Signals
-  readonly #connections: Connections
-  #heartbeatConnection: Promise<Connection> | null = null
+  readonly #connections: MysqlConnections
+  #heartbeatConnection: Promise<MysqlRawConnection> | null = null
 
   constructor(task: TaskState, emitter: ChangeEmitter, signals: Signals) {
     this.#task = task
     this.#emitter = emitter
     this.#signals = signals
-    this.#connections = new Connections(task.scope.values, task.address)
+    this.#connections = new MysqlConnections(task.scope.values, task.address)
   }
 
   async run(onConnected: () => void): Promise<void> {
-    const server = await Server.inspect(this.#connections)
+    const server = await MysqlServer.inspect(this.#connections)
     onConnected()
     await this.#task.scope.checkServer(server)
     const mode = this.#task.scope.values['snapshot.mode']
@@ -109,7 +109,7 @@ class MysqlSession implements CaptureSession {
     this.#connections.destroy()
   }
 
-  async #takeSnapshot(server: Server): Promise<void> {
+  async #takeSnapshot(server: MysqlServer): Promise<void> {
     const { scope } = this.#task
     const { values, context } = scope
     if (values['snapshot.delay.ms'] > 0) await context.sleep(values['snapshot.delay.ms'])
@@ -121,7 +121,7 @@ class MysqlSession implements CaptureSession {
   }
 
   /** Starts at the oldest binlog file. */
-  async #rewind(server: Server): Promise<void> {
+  async #rewind(server: MysqlServer): Promise<void> {
     const connection = await server.connect()
     const [[file = ''] = []] = await connection.query('SHOW BINARY LOGS')
     connection.close()
@@ -130,7 +130,7 @@ class MysqlSession implements CaptureSession {
     this.#signals.notifications.initial('SKIPPED')
   }
 
-  async #stream(server: Server): Promise<void> {
+  async #stream(server: MysqlServer): Promise<void> {
     const { scope, serverId } = this.#task
     const offset = this.#emitter.offset ?? {}
     this.#task.firstOffset ??= offset

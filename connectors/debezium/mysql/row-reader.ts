@@ -2,29 +2,29 @@ import { DataError, followsOriginal } from '../../../connect/api/index.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
-import type { KeyValue, Lookup, RowReader } from '../common/reselector.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { KeyValue, RowLookup, RowReader } from '../common/reselector.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Column } from './catalog.ts'
 import type { Cell } from './cells.ts'
-import { Connections, type Connection } from './connections.ts'
+import { MysqlConnections, type MysqlRawConnection } from './connections.ts'
 import { quoteTableName } from './ddl/statements.ts'
 import { resultParserOf } from './text-cells.ts'
 
 export class MysqlRowReader implements RowReader<Cell> {
-  readonly #scope: CaptureScope
+  readonly #scope: MysqlCaptureScope
   readonly #address: DatabaseAddress
-  #connections: Connections | null = null
-  #connection: Promise<Connection> | null = null
+  #connections: MysqlConnections | null = null
+  #connection: Promise<MysqlRawConnection> | null = null
 
-  constructor(scope: CaptureScope, address: DatabaseAddress) {
+  constructor(scope: MysqlCaptureScope, address: DatabaseAddress) {
     this.#scope = scope
     this.#address = address
   }
 
-  async read({ table: captured, fields, key }: Lookup<Cell>): Promise<Cell[] | null> {
+  async read({ table: captured, fields, key }: RowLookup<Cell>): Promise<Cell[] | null> {
     const { values } = this.#scope
     const table = this.#scope.sourceOf(captured)
-    this.#connections ??= new Connections(values, this.#address)
+    this.#connections ??= new MysqlConnections(values, this.#address)
     const connection = await (this.#connection ??= this.#connections.openForReading())
     const columns = fields.map(({ name }, index) => `${quoteMysqlName(name)} c${index}`).join()
     const conditions = key.map(([name, value]) => `${name} = ${literalOf(value)}`).join(' AND ')

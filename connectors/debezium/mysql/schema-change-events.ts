@@ -9,10 +9,10 @@ import {
   type Struct,
 } from '../../../connect/api/index.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
-import type { Message } from '../common/change-emitter.ts'
+import type { UnpositionedRecord } from '../common/change-emitter.ts'
 import { structOf } from '../common/envelope.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Column, Table, TableName } from './catalog.ts'
 import { COLUMN_TYPES } from './column-types.ts'
 import type { SchemaChange } from './ddl/statements.ts'
@@ -61,10 +61,10 @@ const KEY = structSchema(
 
 /** Builds the records of the schema change topic. */
 export class SchemaChangeEvents {
-  readonly #scope: CaptureScope
+  readonly #scope: MysqlCaptureScope
   readonly #schema: Schema
 
-  constructor(scope: CaptureScope) {
+  constructor(scope: MysqlCaptureScope) {
     this.#scope = scope
     this.#schema = structSchema(
       {
@@ -98,7 +98,11 @@ export class SchemaChangeEvents {
     return ours !== original && followsOriginal(this.#scope.context, message) ? original : ours
   }
 
-  create(change: SchemaChange, source: Struct, headers: Message['headers']): Message {
+  create(
+    change: SchemaChange,
+    source: Struct,
+    headers: UnpositionedRecord['headers'],
+  ): UnpositionedRecord {
     const { values, context } = this.#scope
     const { database, ddl } = change
     const tableChanges: Struct[] = []

@@ -5,8 +5,8 @@ import { dumpBinlog, type DumpRequest } from './binlog/binlog-dump.ts'
 import type { BinlogEvent } from './binlog/events.ts'
 import { Catalog, type Table, type TableName } from './catalog.ts'
 import { Charsets } from './charsets.ts'
-import type { Connection, Connections } from './connections.ts'
-import { quoteTableName, type Statement } from './ddl/statements.ts'
+import type { MysqlRawConnection, MysqlConnections } from './connections.ts'
+import { quoteTableName, type DdlStatement } from './ddl/statements.ts'
 import { DEFAULT_SQL_MODE } from './ddl/tokens.ts'
 import type { BinlogPosition } from './offsets.ts'
 
@@ -27,14 +27,14 @@ const VARIABLES = [
 const ALL_BYTES = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString('hex')
 
 /** The settings of a MySQL or MariaDB server, and the queries that differ between them. */
-export class Server {
+export class MysqlServer {
   readonly charsets: Charsets
   readonly isMariadb: boolean
-  readonly #connections: Connections
+  readonly #connections: MysqlConnections
   readonly #variables: ReadonlyMap<string, string>
 
   private constructor(
-    connections: Connections,
+    connections: MysqlConnections,
     variables: ReadonlyMap<string, string>,
     charsets: Charsets,
   ) {
@@ -44,13 +44,13 @@ export class Server {
     this.isMariadb = this.variable('version').includes('MariaDB')
   }
 
-  static async inspect(connections: Connections): Promise<Server> {
+  static async inspect(connections: MysqlConnections): Promise<MysqlServer> {
     const connection = await connections.open()
     const names = VARIABLES.map((name) => `'${name}'`).join()
     const rows = await connection.query(`SHOW GLOBAL VARIABLES WHERE Variable_name IN (${names})`)
     const charsets = await readCharsets(connection)
     connection.close()
-    return new Server(connections, new Map(rows as [string, string][]), charsets)
+    return new MysqlServer(connections, new Map(rows as [string, string][]), charsets)
   }
 
   get hasGtids(): boolean {
@@ -76,7 +76,7 @@ export class Server {
   }
 
   /** Opens a connection whose results do not depend on the server's time zone or SQL mode. */
-  async connect(): Promise<Connection> {
+  async connect(): Promise<MysqlRawConnection> {
     return await this.#connections.openForReading()
   }
 
@@ -114,7 +114,9 @@ export class Server {
   }
 
   /** On MariaDB, this is the position of the connection's consistent snapshot, if it has one. */
-  async readPosition(connection: Connection): Promise<BinlogPosition & { gtids: string | null }> {
+  async readPosition(
+    connection: MysqlRawConnection,
+  ): Promise<BinlogPosition & { gtids: string | null }> {
     if (this.isMariadb) {
       const rows = await connection.query("SHOW STATUS LIKE 'binlog\\_snapshot\\_%'")
       const status = new Map(rows as [string, string][])
@@ -132,7 +134,10 @@ export class Server {
   }
 
   /** Returns null if the table no longer exists. */
-  async readDefinition(connection: Connection, table: TableName): Promise<Statement | null> {
+  async readDefinition(
+    connection: MysqlRawConnection,
+    table: TableName,
+  ): Promise<DdlStatement | null> {
     try {
       const rows = await connection.query(`SHOW CREATE TABLE ${quoteTableName(table)}`)
       return this.#statementOf(table.database, rows[0]?.[1] ?? '')
@@ -142,7 +147,7 @@ export class Server {
     }
   }
 
-  #statementOf(database: string, sql: string): Statement {
+  #statementOf(database: string, sql: string): DdlStatement {
     const serverCharset = this.variable('character_set_server')
     const mode = { ...DEFAULT_SQL_MODE, isMariadb: this.isMariadb }
     return { sql, database, mode, serverCharset }
@@ -150,7 +155,7 @@ export class Server {
 }
 
 /** Lists the tables that the user can see, sorted by name. */
-export async function listTables(connection: Connection): Promise<TableName[]> {
+export async function listTables(connection: MysqlRawConnection): Promise<TableName[]> {
   const rows = await connection.query(
     `SELECT table_schema, table_name FROM information_schema.tables
     WHERE table_type NOT LIKE '%VIEW' AND table_schema <> 'performance_schema'
@@ -160,7 +165,7 @@ export async function listTables(connection: Connection): Promise<TableName[]> {
 }
 
 export async function listDatabases(
-  connection: Connection,
+  connection: MysqlRawConnection,
 ): Promise<ReadonlyMap<string, DatabaseDefaults>> {
   const rows = await connection.query(
     'SELECT schema_name, default_character_set_name, default_collation_name FROM information_schema.schemata',
@@ -171,7 +176,10 @@ export async function listDatabases(
 }
 
 /** Converts every sequence that may be one character. Those of three bytes start with 0x8f. */
-async function readMapping(connection: Connection, charset: string): Promise<Map<number, string>> {
+async function readMapping(
+  connection: MysqlRawConnection,
+  charset: string,
+): Promise<Map<number, string>> {
   const selects = Array.from({ length: 256 }, (_, byte) => `SELECT ${byte} n`)
   const bytes = `(${selects.join(' UNION ALL ')})`
   const text = `CONVERT(CHAR(code) USING ${quoteMysqlName(charset)})`
@@ -186,7 +194,7 @@ async function readMapping(connection: Connection, charset: string): Promise<Map
   return new Map(entries.filter(([code, character]) => code >> 7 !== 1 || character > '?'))
 }
 
-async function readCharsets(connection: Connection): Promise<Charsets> {
+async function readCharsets(connection: MysqlRawConnection): Promise<Charsets> {
   const rows = await connection.query(
     `SELECT id, character_set_name, maxlen FROM information_schema.collations
     JOIN information_schema.character_sets USING (character_set_name)`,

@@ -12,20 +12,20 @@ import {
   type KeyColumn,
 } from '../signals/sql-table-reader.ts'
 import type { BinlogStream } from './binlog-stream.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import { qualifiedName, type Catalog, type Column, type Table, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { COLUMN_TYPES } from './column-types.ts'
 import { definitionOf } from './connect-types.ts'
-import { isRetriable, type Connection } from './connections.ts'
+import { isRetriable, type MysqlRawConnection } from './connections.ts'
 import { applyStatement, quoteTableName } from './ddl/statements.ts'
-import { listTables, type Server } from './server.ts'
+import { listTables, type MysqlServer } from './server.ts'
 import { Snapshot } from './snapshot.ts'
 import { resultParserOf } from './text-cells.ts'
 
-export interface SourceOptions {
-  readonly scope: CaptureScope
-  readonly server: Server
+export interface MysqlSnapshotSourceOptions {
+  readonly scope: MysqlCaptureScope
+  readonly server: MysqlServer
   readonly emitter: ChangeEmitter
   readonly signals: Signals
   /** The definitions at the stream's position. */
@@ -38,12 +38,12 @@ const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i
 /** Serves signals on a connection of its own, which is opened at the first use. */
 export class MysqlSnapshotSource implements SnapshotSource {
   readonly quirks = {}
-  readonly #options: SourceOptions
-  #connection: Connection | null = null
+  readonly #options: MysqlSnapshotSourceOptions
+  #connection: MysqlRawConnection | null = null
   /** The table that is being read. Listing all tables for each chunk could be slow. */
   #entry: { readonly request: TableRequest; readonly table: TableName | undefined } | null = null
 
-  constructor(options: SourceOptions) {
+  constructor(options: MysqlSnapshotSourceOptions) {
     this.#options = options
   }
 
@@ -127,7 +127,7 @@ export class MysqlSnapshotSource implements SnapshotSource {
     return (this.#options.scope.signalTable ?? []).map(quoteMysqlName).join('.')
   }
 
-  async #connect(): Promise<Connection> {
+  async #connect(): Promise<MysqlRawConnection> {
     if (this.#connection !== null) return this.#connection
     const connection = await this.#options.server.connect()
     // Each read must see the latest commits, and a truncated watermark would never match.
@@ -148,7 +148,10 @@ export class MysqlSnapshotSource implements SnapshotSource {
    * Prefers the stream's definition, which remembers the spelling BOOLEAN. If the server's columns
    * differ, the stream will pass their DDL before it reaches the chunk's watermark.
    */
-  async #readDefinition(connection: Connection, request: TableRequest): Promise<Table | undefined> {
+  async #readDefinition(
+    connection: MysqlRawConnection,
+    request: TableRequest,
+  ): Promise<Table | undefined> {
     const { server, catalog } = this.#options
     if (this.#entry?.request !== request) {
       const tables = await this.#capturedTables()
@@ -170,7 +173,7 @@ export class MysqlSnapshotSource implements SnapshotSource {
    * A transaction is streamed before the storage engine commits it. Commits keep the order of the
    * binlog, so after a watermark they are all visible. Without one, the GTID tells.
    */
-  async #catchUp(connection: Connection): Promise<undefined> {
+  async #catchUp(connection: MysqlRawConnection): Promise<undefined> {
     const { scope, server, stream } = this.#options
     if (!scope.values['read.only'] || !server.hasGtids || stream.lastGtid === null) return
     await connection.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${textLiteral(stream.lastGtid)})`)

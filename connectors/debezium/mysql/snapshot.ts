@@ -8,15 +8,15 @@ import { matchesAnyOf, splitPatterns } from '../common/name-filters.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { BinlogStream } from './binlog-stream.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import { isSameColumn, qualifiedName, type Catalog, type Table, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { definitionOf } from './connect-types.ts'
-import type { Connection } from './connections.ts'
+import type { MysqlRawConnection } from './connections.ts'
 import { applyStatement, quoteTableName, type SchemaChange } from './ddl/statements.ts'
 import { writeOffset, type Offset } from './offsets.ts'
 import { SchemaChangeEvents } from './schema-change-events.ts'
-import { listDatabases, listTables, type Server } from './server.ts'
+import { listDatabases, listTables, type MysqlServer } from './server.ts'
 import { resultParserOf } from './text-cells.ts'
 
 const REPEATABLE_READ = 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ'
@@ -24,8 +24,8 @@ const BEGIN = 'START TRANSACTION WITH CONSISTENT SNAPSHOT'
 
 /** Reads the table definitions and rows at one binlog position. */
 export class Snapshot {
-  readonly #scope: CaptureScope
-  readonly #server: Server
+  readonly #scope: MysqlCaptureScope
+  readonly #server: MysqlServer
   readonly #emitter: ChangeEmitter
   readonly #signals: Signals
   readonly #catalog: Catalog
@@ -37,7 +37,12 @@ export class Snapshot {
   #incomplete: SourceMap = {}
   #complete: SourceMap = {}
 
-  constructor(scope: CaptureScope, server: Server, emitter: ChangeEmitter, signals: Signals) {
+  constructor(
+    scope: MysqlCaptureScope,
+    server: MysqlServer,
+    emitter: ChangeEmitter,
+    signals: Signals,
+  ) {
     this.#scope = scope
     this.#server = server
     this.#emitter = emitter
@@ -94,7 +99,7 @@ export class Snapshot {
 
   /** Without a selection, only the schema changes are sent. */
   async #publish(
-    reader: Connection,
+    reader: MysqlRawConnection,
     tables: readonly Table[],
     selection: SnapshotSelection | null,
   ): Promise<void> {
@@ -114,7 +119,7 @@ export class Snapshot {
   }
 
   /** Closing the returned connection releases the lock. */
-  async #blockWrites(): Promise<Connection> {
+  async #blockWrites(): Promise<MysqlRawConnection> {
     const connection = await this.#server.connect()
     try {
       await connection.query('FLUSH TABLES WITH READ LOCK')
@@ -136,7 +141,7 @@ export class Snapshot {
   }
 
   /** Without a lock, reading MySQL's position first repeats concurrent changes but skips none. */
-  async #begin(reader: Connection): Promise<void> {
+  async #begin(reader: MysqlRawConnection): Promise<void> {
     const server = this.#server
     const before = server.isMariadb ? null : await server.readPosition(reader)
     await reader.query(REPEATABLE_READ)
@@ -146,7 +151,7 @@ export class Snapshot {
   }
 
   /** Fills the catalog with the statements that Debezium publishes. Returns the captured tables. */
-  async #readDefinitions(reader: Connection): Promise<Table[]> {
+  async #readDefinitions(reader: MysqlRawConnection): Promise<Table[]> {
     const [scope, server] = [this.#scope, this.#server]
     const names = (await listTables(reader)).filter((table) => scope.tracks(table))
     const databases = await listDatabases(reader)
@@ -175,7 +180,7 @@ export class Snapshot {
     }
   }
 
-  async #readDefinition(reader: Connection, table: TableName): Promise<void> {
+  async #readDefinition(reader: MysqlRawConnection, table: TableName): Promise<void> {
     try {
       const statement = await this.#server.readDefinition(reader, table)
       const [change] = statement === null ? [] : applyStatement(this.#catalog, statement)
@@ -204,7 +209,7 @@ export class Snapshot {
 
   /** Returns the number of rows. */
   async #readRows(
-    reader: Connection,
+    reader: MysqlRawConnection,
     table: Table,
     override: string | null,
     markers: SnapshotMarkers<Table, readonly Cell[]>,
@@ -275,6 +280,9 @@ export class Snapshot {
 }
 
 /** Each query takes a metadata lock, so that DDL cannot change a table before it is read. */
-async function lockDefinitions(reader: Connection, tables: readonly TableName[]): Promise<void> {
+async function lockDefinitions(
+  reader: MysqlRawConnection,
+  tables: readonly TableName[],
+): Promise<void> {
   for (const table of tables) await reader.query(`SELECT 1 FROM ${quoteTableName(table)} LIMIT 0`)
 }

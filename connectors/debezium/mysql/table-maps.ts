@@ -2,12 +2,12 @@ import { ConnectError, followsOriginal, rejectDifference } from '../../../connec
 import type { CapturedTable } from '../common/captured-table.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { findMismatch, RowDecoder, wireColumnsOf, type TableMap } from './binlog/row-decoder.ts'
-import type { CaptureScope } from './capture-scope.ts'
+import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Catalog, Table, TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { recoverDefinitions } from './definition-recovery.ts'
 import type { BinlogPosition } from './offsets.ts'
-import type { Server } from './server.ts'
+import type { MysqlServer } from './server.ts'
 
 export interface MappedTable {
   readonly definition: Table
@@ -23,13 +23,13 @@ interface Entry {
 
 /** Joins the binlog's table maps, which have no column names, with the catalog's definitions. */
 export class TableMaps {
-  readonly #scope: CaptureScope
-  readonly #server: Server
+  readonly #scope: MysqlCaptureScope
+  readonly #server: MysqlServer
   readonly #catalog: Catalog
   readonly #byName = new Map<string, Entry>()
   readonly #byId = new Map<number, MappedTable | null>()
 
-  constructor(scope: CaptureScope, server: Server, catalog: Catalog) {
+  constructor(scope: MysqlCaptureScope, server: MysqlServer, catalog: Catalog) {
     this.#scope = scope
     this.#server = server
     this.#catalog = catalog

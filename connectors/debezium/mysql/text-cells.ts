@@ -2,9 +2,9 @@
 import { plainInteger } from '../../../src/base/numbers.ts'
 import type { Column } from './catalog.ts'
 import { dateCell, type Cell } from './cells.ts'
-import type { ColumnType } from './column-types.ts'
+import type { MysqlColumnType } from './column-types.ts'
 
-export const BINARY_TYPES: ReadonlySet<ColumnType> = new Set([
+export const BINARY_TYPES: ReadonlySet<MysqlColumnType> = new Set([
   'bit',
   'binary',
   'varbinary',

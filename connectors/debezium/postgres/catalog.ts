@@ -1,7 +1,7 @@
 import type { Client } from 'pg'
 import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
-import type { Column, TableDefinition } from '../common/captured-table.ts'
+import type { CapturedColumn, TableDefinition } from '../common/captured-table.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import type { ColumnType } from '../common/semantic-types.ts'
 import type { CaptureScope } from './capture-scope.ts'
@@ -22,9 +22,9 @@ export interface TableEntry {
   readonly identityIndex: string | null
 }
 
-export type TableName = Pick<TableEntry, 'namespace' | 'name'>
+export type PostgresTableName = Pick<TableEntry, 'namespace' | 'name'>
 
-export interface PostgresColumn extends Column<string> {
+export interface PostgresColumn extends CapturedColumn<string> {
   /** The values of an enum. */
   readonly labels: readonly string[] | null
 }
@@ -129,11 +129,11 @@ export function listTables(client: Client): Promise<TableEntry[]> {
   return selectRows(client, TABLES)
 }
 
-export function idOf({ namespace, name }: TableName): string {
+export function idOf({ namespace, name }: PostgresTableName): string {
   return `${namespace}.${name}`
 }
 
-export function quoteTable({ namespace, name }: TableName): string {
+export function quoteTable({ namespace, name }: PostgresTableName): string {
   return `${quotePostgresName(namespace)}.${quotePostgresName(name)}`
 }
 

@@ -8,8 +8,8 @@ import {
   type SourceMap,
   type Struct,
 } from '../../../connect/api/index.ts'
-import { UNAVAILABLE, type CapturedTable, type Row } from '../common/captured-table.ts'
-import type { Change, ChangeEmitter, Operation } from '../common/change-emitter.ts'
+import { UNAVAILABLE, type CapturedTable, type CapturedRow } from '../common/captured-table.ts'
+import type { RowChange, ChangeEmitter, ChangeOperation } from '../common/change-emitter.ts'
 import { structOf, TRANSACTION_BLOCK, type SnapshotMarker } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { adjustFieldName } from '../common/names.ts'
@@ -17,7 +17,7 @@ import { ORIGINAL } from '../common/original-validation.ts'
 import { binaryType, type ColumnType } from '../common/semantic-types.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
-import type { Catalog, TableName } from './catalog.ts'
+import type { Catalog, PostgresTableName } from './catalog.ts'
 import type { TransactionProgress } from './offsets.ts'
 import type { LogicalMessage, Relation, RowMessage, Tuple, WalMessage } from './pgoutput.ts'
 
@@ -49,7 +49,7 @@ const MESSAGE_KEY = structSchema(
 )
 
 /** Turns pgoutput's messages into change events, and skips those that were delivered before. */
-export class ChangeStream {
+export class PostgresChangeStream {
   /** The IDs of the latest transactions, which queries may not see yet. */
   readonly recentTxIds: number[] = []
   readonly #scope: CaptureScope
@@ -122,9 +122,9 @@ export class ChangeStream {
 
   /** Queues a row of an incremental or blocking snapshot at the stream's position. */
   emitSnapshotRow(
-    table: TableName,
+    table: PostgresTableName,
     captured: CapturedTable<string>,
-    after: Row<string>,
+    after: CapturedRow<string>,
     marker: SnapshotMarker,
     txId: number | null = this.#txId,
   ): void {
@@ -235,7 +235,7 @@ export class ChangeStream {
     if (lsn > delivered.lsn || this.#changesAtLsn > delivered.changes) this.#endReplay()
   }
 
-  #rowChange(table: StreamedTable, message: RowMessage): Change<string> {
+  #rowChange(table: StreamedTable, message: RowMessage): RowChange<string> {
     const { kind, before, after } = message
     if (before !== null && after !== null) {
       for (let index = 0; index < after.length; index += 1) {
@@ -247,11 +247,11 @@ export class ChangeStream {
 
   #change(
     { relation, captured }: StreamedTable,
-    op: Operation,
+    op: ChangeOperation,
     { kind, lsn }: { readonly kind: string; readonly lsn: number },
     before: Tuple | null,
     after: Tuple | null,
-  ): Change<string> {
+  ): RowChange<string> {
     this.#countChange(lsn)
     return {
       table: captured,

@@ -12,7 +12,7 @@ const SESSION_SETTINGS = `SET IntervalStyle = postgres; SET standard_conforming_
   SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0`
 
 /** Opens connections, and can destroy all of them, even while they connect. */
-export class Connections {
+export class PostgresConnections {
   readonly #values: PostgresValues
   readonly #sockets: Socket[] = []
   #isDestroyed = false

@@ -29,7 +29,7 @@ import { readSettings } from '../common/shared-settings.ts'
 import { exampleMatches } from '../../../connect/common/pattern-examples.ts'
 import { CaptureScope } from './capture-scope.ts'
 import type { PostgresTable } from './catalog.ts'
-import { ChangeStream } from './change-stream.ts'
+import { PostgresChangeStream } from './change-stream.ts'
 import { ColumnTypes, numericModifier, sizeOf, type PostgresType } from './column-types.ts'
 import type { Relation, Tuple, WalMessage } from './pgoutput.ts'
 import { POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
@@ -154,7 +154,7 @@ async function createTable(
     refreshLabels: () => false,
   }
   const signals = { tableId: null, receiveRow: () => Promise.resolve() }
-  const stream = new ChangeStream(scope, catalog, recorder.emitter, signals, {
+  const stream = new PostgresChangeStream(scope, catalog, recorder.emitter, signals, {
     lsn: LSN,
     lastCommitLsn: null,
     progress: null,

@@ -12,8 +12,8 @@ import { Reselector } from '../common/reselector.ts'
 import type { Signals } from '../signals/signals.ts'
 import { CaptureScope } from './capture-scope.ts'
 import { Catalog, listTables, selectRow } from './catalog.ts'
-import { ChangeStream } from './change-stream.ts'
-import { Connections } from './connections.ts'
+import { PostgresChangeStream } from './change-stream.ts'
+import { PostgresConnections } from './connections.ts'
 import { formatLsn, parseOffset } from './offsets.ts'
 import {
   describeUnpublishedTables,
@@ -75,9 +75,9 @@ class PostgresSession implements CaptureSession {
   readonly #scope: CaptureScope
   readonly #emitter: ChangeEmitter
   readonly #signals: Signals
-  readonly #connections: Connections
+  readonly #connections: PostgresConnections
   /** For dropping the slot. A failure has already destroyed the other connections. */
-  #stopConnections: Connections | null = null
+  #stopConnections: PostgresConnections | null = null
   #client: Client | null = null
   #replication: Client | null = null
   #stream: ReplicationStream | null = null
@@ -87,7 +87,7 @@ class PostgresSession implements CaptureSession {
     this.#scope = scope
     this.#emitter = emitter
     this.#signals = signals
-    this.#connections = new Connections(scope.values)
+    this.#connections = new PostgresConnections(scope.values)
   }
 
   get isStreaming(): boolean {
@@ -142,7 +142,7 @@ class PostgresSession implements CaptureSession {
       await snapshot(lsn, slot.exportedSnapshot)
       await context.sleep(values['streaming.delay.ms'])
     } else notifications.initial('SKIPPED')
-    const changes = new ChangeStream(scope, catalog, emitter, signals, {
+    const changes = new PostgresChangeStream(scope, catalog, emitter, signals, {
       lsn,
       lastCommitLsn,
       progress,
@@ -182,7 +182,7 @@ class PostgresSession implements CaptureSession {
 
   async stop(): Promise<void> {
     const { values, context } = this.#scope
-    const connections = (this.#stopConnections = new Connections(values))
+    const connections = (this.#stopConnections = new PostgresConnections(values))
     const timer = setTimeout(() => this.destroy(), STOP_TIMEOUT_MS)
     try {
       await Promise.all([this.#replication?.end(), this.#client?.end()])

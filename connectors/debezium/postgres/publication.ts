@@ -4,7 +4,7 @@ import { messageOf } from '../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import { matchesAnyOf } from '../common/name-filters.ts'
-import { idOf, quoteTable, selectRows, type TableEntry, type TableName } from './catalog.ts'
+import { idOf, quoteTable, selectRows, type TableEntry, type PostgresTableName } from './catalog.ts'
 import { identityRules, type IdentityRule, type PostgresValues } from './postgres-settings.ts'
 
 interface Publication {
@@ -138,7 +138,7 @@ function publicationOptions(values: PostgresValues): string {
 /** The returned function throws `ConnectError` for a table that several rules match. */
 export function identityRuleFinder(
   values: PostgresValues,
-): (table: TableName) => IdentityRule | undefined {
+): (table: PostgresTableName) => IdentityRule | undefined {
   const rules = (identityRules(values['replica.identity.autoset.values']) ?? []).map((rule) => ({
     ...rule,
     matches: matchesAnyOf([rule.tablePattern]),

@@ -1,21 +1,21 @@
 import type { Client } from 'pg'
 import { quotePostgresName } from '../../databases/postgres.ts'
-import type { Lookup, RowReader } from '../common/reselector.ts'
+import type { RowLookup, RowReader } from '../common/reselector.ts'
 import { quoteTable } from './catalog.ts'
-import { Connections } from './connections.ts'
+import { PostgresConnections } from './connections.ts'
 import type { PostgresValues } from './postgres-settings.ts'
 
 export class PostgresRowReader implements RowReader<string> {
   readonly #values: PostgresValues
-  #connections: Connections | null = null
+  #connections: PostgresConnections | null = null
   #client: Promise<Client> | null = null
 
   constructor(values: PostgresValues) {
     this.#values = values
   }
 
-  async read({ table, fields, key }: Lookup<string>): Promise<(string | null)[] | null> {
-    this.#connections ??= new Connections(this.#values)
+  async read({ table, fields, key }: RowLookup<string>): Promise<(string | null)[] | null> {
+    this.#connections ??= new PostgresConnections(this.#values)
     const client = await (this.#client ??= this.#connections.openForQueries())
     const columns = fields.map(({ name }) => quotePostgresName(name)).join()
     const conditions = key.map(([name], index) => `${name} = $${index + 1}`).join(' AND ')

@@ -18,12 +18,12 @@ import {
   type PostgresColumn,
   type TableEntry,
 } from './catalog.ts'
-import type { ChangeStream } from './change-stream.ts'
-import type { Connections } from './connections.ts'
+import type { PostgresChangeStream } from './change-stream.ts'
+import type { PostgresConnections } from './connections.ts'
 import { takeBlockingSnapshot, type SnapshotOptions } from './snapshot.ts'
 
-export interface SourceOptions extends Omit<SnapshotOptions, 'client'> {
-  readonly changes: ChangeStream
+export interface PostgresSnapshotSourceOptions extends Omit<SnapshotOptions, 'client'> {
+  readonly changes: PostgresChangeStream
 }
 
 const KINDS: Readonly<Record<string, KeyPart['kind']>> = {
@@ -46,13 +46,13 @@ const VISIBILITY_POLL_MS = 5
 /** Serves signals on a connection of its own, which is opened at the first use. */
 export class PostgresSnapshotSource implements SnapshotSource {
   readonly quirks = { abortsAfterFailure: true }
-  readonly #options: SourceOptions
-  readonly #connections: Connections
+  readonly #options: PostgresSnapshotSourceOptions
+  readonly #connections: PostgresConnections
   #client: Client | null = null
   /** The table that is being read. Listing all tables for each chunk could be slow. */
   #entry: { readonly request: TableRequest; readonly table: TableEntry | undefined } | null = null
 
-  constructor(options: SourceOptions, connections: Connections) {
+  constructor(options: PostgresSnapshotSourceOptions, connections: PostgresConnections) {
     this.#options = options
     this.#connections = connections
   }

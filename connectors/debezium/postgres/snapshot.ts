@@ -2,13 +2,13 @@ import type { Client } from 'pg'
 import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
-import type { CapturedTable, Row, SnapshotSelection } from '../common/captured-table.ts'
+import type { CapturedTable, CapturedRow, SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import { ORIGINAL } from '../common/original-validation.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
-import type { ChangeStream } from './change-stream.ts'
+import type { PostgresChangeStream } from './change-stream.ts'
 import {
   idOf,
   listTables,
@@ -33,7 +33,7 @@ interface SnapshotTable {
   readonly captured: CapturedTable<string>
 }
 
-type Markers = SnapshotMarkers<SnapshotTable, Row<string>>
+type Markers = SnapshotMarkers<SnapshotTable, CapturedRow<string>>
 
 const TRANSACTION = `SELECT CASE WHEN NOT pg_is_in_recovery() THEN txid_current() END AS "txId",
   (extract(epoch FROM clock_timestamp()) * 1000000)::int8 AS "epochMicros"`
@@ -83,7 +83,7 @@ export async function takeSnapshot(
 export async function takeBlockingSnapshot(
   options: SnapshotOptions,
   selection: SnapshotSelection,
-  changes: ChangeStream,
+  changes: PostgresChangeStream,
 ): Promise<void> {
   const markers: Markers = new SnapshotMarkers(({ entry, captured }, row, marker) =>
     changes.emitSnapshotRow(entry, captured, row, marker),

@@ -1,5 +1,5 @@
 import { fieldValuesOf, Struct } from '../../../connect/api/index.ts'
-import type { Message } from '../common/change-emitter.ts'
+import type { UnpositionedRecord } from '../common/change-emitter.ts'
 import type { ChunkKey } from './chunk-keys.ts'
 import type { Chunk, ChunkRow } from './snapshot-source.ts'
 
@@ -34,7 +34,7 @@ export class ChunkWindow {
   }
 
   /** Applies the records of a change to the table. */
-  deduplicate(messages: readonly Message[]): void {
+  deduplicate(messages: readonly UnpositionedRecord[]): void {
     if (!this.isOpen && this.#chunk.missesTransaction?.() !== true) return
     for (const { key, value } of messages) {
       if (value?.getWithoutDefault('op') === 't') this.#unchanged.clear()

@@ -6,7 +6,7 @@ import {
 } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
-import type { ChangeEmitter, Message } from '../common/change-emitter.ts'
+import type { ChangeEmitter, UnpositionedRecord } from '../common/change-emitter.ts'
 import type { ChunkKey } from './chunk-keys.ts'
 import { ChunkWindow, lastRowsByKey } from './chunk-window.ts'
 import type { Details, Notifications } from './notifications.ts'
@@ -17,7 +17,7 @@ import {
   restartWarning,
   withLastKey,
   writeProgress,
-  type Progress,
+  type SnapshotProgress,
 } from './snapshot-progress.ts'
 import type { Chunk, SnapshotSource, TableRequest } from './snapshot-source.ts'
 
@@ -42,7 +42,7 @@ export class IncrementalSnapshot {
   readonly #emitter: ChangeEmitter
   readonly #context: SourceTaskContext
   readonly #notifications: Notifications
-  readonly #progress: Progress
+  readonly #progress: SnapshotProgress
   #window: ChunkWindow | null = null
   #windowId = ''
   #scannedRows = 0
@@ -127,7 +127,7 @@ export class IncrementalSnapshot {
     else window.isClosed = () => true
   }
 
-  onChange(tableId: string, messages: readonly Message[]): void {
+  onChange(tableId: string, messages: readonly UnpositionedRecord[]): void {
     if (this.#window?.tableId === tableId) this.#window.deduplicate(messages)
   }
 

@@ -12,7 +12,7 @@ export interface Signal {
   readonly onAccepted?: () => void
 }
 
-export interface Condition {
+export interface SnapshotCondition {
   /** A pattern for an incremental snapshot, and a name for a blocking one. */
   readonly table: string
   readonly filter: string
@@ -22,7 +22,7 @@ export interface SnapshotData {
   readonly isBlocking: boolean
   /** Patterns or names. */
   readonly tables: readonly string[]
-  readonly conditions: readonly Condition[]
+  readonly conditions: readonly SnapshotCondition[]
   readonly surrogateKey: string | null
   /** The fields that Debezium does not read. */
   readonly unknownFields: readonly string[]

@@ -9,7 +9,7 @@ import { messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
-import type { Change, ChangeEmitter } from '../common/change-emitter.ts'
+import type { RowChange, ChangeEmitter } from '../common/change-emitter.ts'
 import { matchesAny } from '../common/name-filters.ts'
 import { IncrementalSnapshot, WINDOW_CLOSE, WINDOW_OPEN } from './incremental-snapshot.ts'
 import { Notifications } from './notifications.ts'
@@ -139,7 +139,7 @@ export class Signals {
   }
 
   /** Queues the record of a change to the signal table, and executes its signal. */
-  receiveRow<Raw>(change: Change<Raw>): Promise<void> {
+  receiveRow<Raw>(change: RowChange<Raw>): Promise<void> {
     const { table, op, before, after } = change
     const fields = (): readonly unknown[] => fieldValuesOf(table.valueOf(after ?? before ?? []))
     return this.receive(op, fields, () => this.#emitter.change(change))

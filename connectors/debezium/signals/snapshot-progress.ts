@@ -12,7 +12,7 @@ export interface Scan {
   after: ChunkKey | null
 }
 
-export interface Progress {
+export interface SnapshotProgress {
   tables: readonly TableRequest[]
   scan: Scan | null
   /** The ID of the latest signal. */
@@ -34,7 +34,7 @@ const TABLE_FIELDS = {
 /** Debezium has no such entry. See `KafkaChannel`. */
 export const SIGNAL_POSITION = `${PREFIX}kafka_signal`
 
-export function writeProgress({ tables, scan, correlationId }: Progress): SourceMap | null {
+export function writeProgress({ tables, scan, correlationId }: SnapshotProgress): SourceMap | null {
   if (tables.length === 0) return null
   const names = Object.keys(TABLE_FIELDS) as (keyof TableRequest)[]
   const list = tables.map((table) =>
@@ -56,7 +56,7 @@ export function withLastKey(entries: SourceMap | null, key: ChunkKey): SourceMap
 }
 
 /** Throws `ConnectError` for an invalid list of tables. With an unreadable key, its table restarts. */
-export function readProgress(offset: SourceMap, warn: (message: string) => void): Progress {
+export function readProgress(offset: SourceMap, warn: (message: string) => void): SnapshotProgress {
   const tables = parseTables(String(offset[TABLES] ?? '[]'))
   const progress = { tables, scan: null, correlationId: textOf(offset[CORRELATION_ID]) }
   if (tables[0] === undefined) return progress

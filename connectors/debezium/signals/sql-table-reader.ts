@@ -1,6 +1,6 @@
 // Reads a table in key order, for PostgreSQL and MySQL. Only a signal's filter is SQL from the user.
 import { ConnectError } from '../../../connect/api/index.ts'
-import type { CapturedTable, Row } from '../common/captured-table.ts'
+import type { CapturedTable, CapturedRow } from '../common/captured-table.ts'
 import type { ChunkKey, KeyPart } from './chunk-keys.ts'
 import type { Chunk, TableReader } from './snapshot-source.ts'
 
@@ -25,12 +25,12 @@ export interface SqlTable<Raw> {
   readonly dialect: 'postgresql' | 'mysql'
   /** Each cell of the result is a `Buffer` or a string. */
   select(sql: string): Promise<readonly (readonly (Buffer | string | null)[])[]>
-  parse(cells: readonly (Buffer | string | null)[]): Row<Raw>
+  parse(cells: readonly (Buffer | string | null)[]): CapturedRow<Raw>
   /** From the server's statistics. Zero or less means unknown. */
   estimateRows(): Promise<number>
   /** Resolves when queries see every transaction that the stream has processed. */
   catchUp(): Promise<Chunk['missesTransaction']>
-  emit(row: Row<Raw>): void
+  emit(row: CapturedRow<Raw>): void
 }
 
 export class SqlTableReader<Raw> implements TableReader {
@@ -109,7 +109,7 @@ export class SqlTableReader<Raw> implements TableReader {
   }
 
   /** A conversion that fails here fails again in `emit`, where the settings decide the outcome. */
-  #identityOf(row: Row<Raw>): Chunk['rows'][number]['identity'] {
+  #identityOf(row: CapturedRow<Raw>): Chunk['rows'][number]['identity'] {
     const { captured } = this.#table
     try {
       return captured.keyOf(row) ?? captured.valueOf(row)

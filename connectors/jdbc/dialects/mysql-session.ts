@@ -4,11 +4,11 @@ import { javaDouble } from '../../../src/base/java-double.ts'
 import { DataError } from '../../../connect/api/index.ts'
 import type {
   Cell,
-  Cursor,
+  SqlCursor,
   ListedTable,
   Parameter,
   ResultColumn,
-  Row,
+  SqlRow,
   Session,
   TableDefinition,
   TableId,
@@ -95,7 +95,7 @@ export class MysqlSession implements Session {
     return this.#calendar.parse(row?.[0] ?? '')
   }
 
-  async openCursor(sql: string, batchRows: number): Promise<Cursor> {
+  async openCursor(sql: string, batchRows: number): Promise<SqlCursor> {
     const { connection } = this.#connection as unknown as { connection: CoreConnection }
     const cursor = new StreamedResult(connection, sql, batchRows, this.#target)
     await cursor.fill()
@@ -203,12 +203,12 @@ function* tupleListsOf(
 }
 
 /** Pauses the connection whenever it holds a full batch. */
-class StreamedResult implements Cursor {
+class StreamedResult implements SqlCursor {
   columns: readonly ResultColumn[] = []
   readonly #connection: CoreConnection
   readonly #batchRows: number
   #isBinary: readonly boolean[] = []
-  #rows: Row[] = []
+  #rows: SqlRow[] = []
   #hasEnded = false
   #failure: Error | null = null
   #wake: () => void = () => undefined
@@ -246,7 +246,7 @@ class StreamedResult implements Cursor {
     if (this.#failure !== null) throw this.#failure
   }
 
-  async read(): Promise<readonly Row[]> {
+  async read(): Promise<readonly SqlRow[]> {
     await this.fill()
     const rows = this.#rows
     this.#rows = []

@@ -1,11 +1,11 @@
 import type Driver from 'oracledb'
 import { ConnectError } from '../../../connect/api/index.ts'
 import type {
-  Cursor,
+  SqlCursor,
   ListedTable,
   Parameter,
   ResultColumn,
-  Row,
+  SqlRow,
   Session,
   TableDefinition,
   TableId,
@@ -88,7 +88,7 @@ export class OracleSession implements Session {
     return this.#options.calendar.parse(row?.[0] ?? '')
   }
 
-  async openCursor(sql: string, batchRows: number): Promise<Cursor> {
+  async openCursor(sql: string, batchRows: number): Promise<SqlCursor> {
     const { driver, connection, closed } = this.#options
     const { metaData = [] } = await untilAborted(connection.getStatementInfo(sql), closed)
     const columns = metaData.map(({ name, dbType, nullable, precision, scale }) => ({
@@ -111,7 +111,7 @@ export class OracleSession implements Session {
     ])
     // Offsets depend on the subquery's order, which a ROWNUM condition makes Oracle keep.
     const converted = `SELECT ${selected.join()} FROM (${sql}\n) WHERE ROWNUM > 0`
-    const executing = connection.execute<Row>(converted, [], {
+    const executing = connection.execute<SqlRow>(converted, [], {
       resultSet: true,
       outFormat: driver.OUT_FORMAT_ARRAY,
       fetchArraySize: batchRows,
@@ -122,7 +122,7 @@ export class OracleSession implements Session {
     })
     const { resultSet } = await untilAborted(executing, closed)
     if (resultSet === undefined) throw new ConnectError('The query has no result set')
-    const read = async (): Promise<readonly Row[]> => {
+    const read = async (): Promise<readonly SqlRow[]> => {
       const rows = await untilAborted(resultSet.getRows(batchRows), closed)
       if (rows.length > 0) return rows
       await untilAborted(resultSet.close(), closed)

@@ -1,6 +1,6 @@
 import type { Client, FieldDef } from 'pg'
 import type {
-  Cursor,
+  SqlCursor,
   ListedTable,
   Parameter,
   ResultColumn,
@@ -83,7 +83,7 @@ export class PostgresSession implements Session {
     return this.#calendar.parse(row?.[0] ?? '')
   }
 
-  async openCursor(sql: string, batchRows: number): Promise<Cursor> {
+  async openCursor(sql: string, batchRows: number): Promise<SqlCursor> {
     await this.begin()
     await this.execute(`DECLARE polled NO SCROLL CURSOR FOR ${sql}`)
     const text = `FETCH ${batchRows} FROM polled`

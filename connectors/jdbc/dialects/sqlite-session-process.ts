@@ -2,7 +2,7 @@
 import { present } from '../../../src/base/assert.ts'
 import { serveCalls } from '../../../src/real/child-calls.ts'
 import type { ConnectionValues } from '../connection-settings.ts'
-import type { Cursor, ResultColumn, Session } from '../dialect.ts'
+import type { SqlCursor, ResultColumn, Session } from '../dialect.ts'
 import type { SqliteTarget } from '../jdbc-url.ts'
 import { calendarOf } from '../sql-calendar.ts'
 import { SqliteDialect } from './sqlite-dialect.ts'
@@ -10,11 +10,11 @@ import { SqliteDialect } from './sqlite-dialect.ts'
 export type SqliteSessionCalls = Omit<Session, 'schema' | 'openCursor'> & {
   connect(target: SqliteTarget, values: ConnectionValues): Promise<void>
   openCursor(sql: string, batchRows: number): Promise<readonly ResultColumn[]>
-  read: Cursor['read']
+  read: SqlCursor['read']
 }
 
 let opened: Session | undefined
-let cursor: Cursor | undefined
+let cursor: SqlCursor | undefined
 const session = (): Session => present(opened, 'a session')
 
 serveCalls({

@@ -4,11 +4,11 @@ import { isError } from '../../../src/base/errors.ts'
 import { monotonicMs, nextTurn, sleep, wallClockMs } from '../../../src/real/system-timers.ts'
 import type {
   Cell,
-  Cursor,
+  SqlCursor,
   ListedTable,
   Parameter,
   ResultColumn,
-  Row,
+  SqlRow,
   Session,
   TableDefinition,
   TableId,
@@ -94,7 +94,7 @@ export class SqliteSession implements Session {
   }
 
   /** Copies the result to a temporary table, because an open statement would block all writers. */
-  async openCursor(sql: string, batchRows: number): Promise<Cursor> {
+  async openCursor(sql: string, batchRows: number): Promise<SqlCursor> {
     const fields = await this.#whenUnlocked(() => this.#database.prepare(sql).columns())
     const names = fields.map((_, index) => `c${index}`)
     await this.execute(`CREATE TEMP TABLE "polled rows" (${names.join()})`)
@@ -107,7 +107,7 @@ export class SqliteSession implements Session {
       columns.push(await this.#describeField(field, Number(widths[index] ?? -1)))
     }
     let position = 0
-    const read = async (): Promise<readonly Row[]> => {
+    const read = async (): Promise<readonly SqlRow[]> => {
       // Lets the rest of the process run between batches.
       await nextTurn()
       const rows = await this.#select(
@@ -165,7 +165,7 @@ export class SqliteSession implements Session {
     return { ...base, type, difference: DIFFERENCES.get(typeName) }
   }
 
-  async #select(sql: string, ...parameters: SQLInputValue[]): Promise<readonly Row[]> {
+  async #select(sql: string, ...parameters: SQLInputValue[]): Promise<readonly SqlRow[]> {
     const rows = await this.#whenUnlocked(() => {
       const statement = this.#database.prepare(sql)
       statement.setReadBigInts(true)

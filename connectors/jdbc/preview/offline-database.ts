@@ -3,10 +3,10 @@ import type { PreviewWrite } from '../../../connect/api/index.ts'
 import type { ConnectionValues } from '../connection-settings.ts'
 import { Database } from '../database.ts'
 import type {
-  Cursor,
+  SqlCursor,
   ListedTable,
   Parameter,
-  Row,
+  SqlRow,
   Session,
   TableDefinition,
   TableId,
@@ -98,8 +98,8 @@ export class OfflineSession implements Session {
     return timestampOfMs(0)
   }
 
-  async openCursor(): Promise<Cursor> {
-    const rows: Row[] = [[this.table.lookupResult ?? this.schema]]
+  async openCursor(): Promise<SqlCursor> {
+    const rows: SqlRow[] = [[this.table.lookupResult ?? this.schema]]
     return { columns: [], read: async () => rows.splice(0) }
   }
 

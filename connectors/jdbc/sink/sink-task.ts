@@ -23,7 +23,7 @@ import {
   originalToleranceOf,
   RejectedRowError,
 } from './write-errors.ts'
-import { batchesOf, inOriginalOrder, type Write } from './write-order.ts'
+import { batchesOf, inOriginalOrder, type RowWrite } from './write-order.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
 const ORDER_DIFFERENCE =
@@ -97,7 +97,7 @@ export class JdbcSinkTask implements SinkTask {
 
   async #write(records: readonly SinkRecord[]): Promise<readonly Rejection[]> {
     const session = await this.#database.session(this.#context)
-    const writes: Write[] = []
+    const writes: RowWrite[] = []
     const rejections: Rejection[] = []
     for (const record of records) {
       try {
@@ -125,7 +125,7 @@ export class JdbcSinkTask implements SinkTask {
 
   /** If the database keeps rejecting values, this splits the batch until it finds their records. */
   async #commit(
-    writes: readonly Write[],
+    writes: readonly RowWrite[],
     session: Session,
     rejections: Rejection[],
   ): Promise<void> {
@@ -168,7 +168,7 @@ export class JdbcSinkTask implements SinkTask {
     return this.#context.signal.aborted || this.#closed.signal.aborted
   }
 
-  #order(writes: readonly Write[]): readonly Write[] {
+  #order(writes: readonly RowWrite[]): readonly RowWrite[] {
     const table = writes[0]?.plan.statement.table
     if (writes.every(({ plan }) => plan.statement.table === table)) return writes
 
@@ -183,7 +183,7 @@ export class JdbcSinkTask implements SinkTask {
     return isStrict ? original : writes
   }
 
-  async #send(writes: readonly Write[], session: Session): Promise<void> {
+  async #send(writes: readonly RowWrite[], session: Session): Promise<void> {
     for (const { statement, rows } of batchesOf(this.#order(writes), this.#values['batch.size'])) {
       this.#table = `the table ${statement.table}`
       const difference = rewriteDifferenceOf(statement, rows, this.#database.target)

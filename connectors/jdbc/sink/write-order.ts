@@ -6,21 +6,21 @@ import type { Parameter, TableId, WriteStatement } from '../dialect.ts'
 import type { JdbcTarget } from '../jdbc-url.ts'
 import type { WritePlan } from './write-planner.ts'
 
-export interface Write {
+export interface RowWrite {
   readonly record: SinkRecord
   readonly plan: WritePlan
   readonly row: readonly Parameter[]
 }
 
-export interface Batch {
+export interface WriteBatch {
   readonly statement: WriteStatement
-  readonly rows: Write['row'][]
+  readonly rows: RowWrite['row'][]
 }
 
 /** Consecutive rows with the same statement are a batch. */
-export function batchesOf(writes: readonly Write[], batchSize: number): readonly Batch[] {
-  const batches: Batch[] = []
-  let last: Batch | undefined
+export function batchesOf(writes: readonly RowWrite[], batchSize: number): readonly WriteBatch[] {
+  const batches: WriteBatch[] = []
+  let last: WriteBatch | undefined
   for (const { plan, row } of writes) {
     if (last?.statement !== plan.statement || last.rows.length >= batchSize) {
       last = { statement: plan.statement, rows: [] }
@@ -36,12 +36,12 @@ export function batchesOf(writes: readonly Write[], batchSize: number): readonly
  * record, and finally all of them in the order of a HashMap.
  */
 export function inOriginalOrder(
-  writes: readonly Write[],
+  writes: readonly RowWrite[],
   batchSize: number,
   target: JdbcTarget,
-): readonly Write[] {
-  const buffers = new Map<string, { readonly table: TableId; readonly pending: Write[] }>()
-  const flushed: Write[][] = []
+): readonly RowWrite[] {
+  const buffers = new Map<string, { readonly table: TableId; readonly pending: RowWrite[] }>()
+  const flushed: RowWrite[][] = []
 
   for (const write of writes) {
     const { statement, table } = write.plan

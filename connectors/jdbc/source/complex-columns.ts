@@ -20,17 +20,20 @@ const INNER_BRACES = /\{(\{*)/
 const QUOTED_ELEMENT = /"(?:[^"\\]|\\.)*"/gs
 
 export type Decode = (cell: Exclude<Cell, null>) => Value
-export type Converter = readonly [schema: Schema, decode: Decode]
+export type ColumnConverter = readonly [schema: Schema, decode: Decode]
 
 export interface ComplexOptions {
   /** The value of `hstore.handling.mode`. */
   readonly hstoreMode: string
-  scalarConverter(type: ValueType): Converter
+  scalarConverter(type: ValueType): ColumnConverter
   onNestedArray(): void
 }
 
 /** Returns null for a scalar column, and for a column that has no mapping. */
-export function complexConverter(column: ColumnMapping, options: ComplexOptions): Converter | null {
+export function complexConverter(
+  column: ColumnMapping,
+  options: ComplexOptions,
+): ColumnConverter | null {
   const { complex } = column
   if (complex === undefined) return null
   if (complex === 'json') return [JSON_SCHEMA, String]
@@ -39,7 +42,7 @@ export function complexConverter(column: ColumnMapping, options: ComplexOptions)
     : arrayConverter(complex, options)
 }
 
-function hstoreConverter(mode: string): Converter | null {
+function hstoreConverter(mode: string): ColumnConverter | null {
   const decode = (cell: Cell): Map<string, string | null> => {
     const entries = parseHstore(String(cell))
     const keys = namesInHashOrder([...entries.keys()])
@@ -53,7 +56,7 @@ function hstoreConverter(mode: string): Converter | null {
   return [JSON_SCHEMA, toJson]
 }
 
-function arrayConverter(element: ColumnMapping, options: ComplexOptions): Converter | null {
+function arrayConverter(element: ColumnMapping, options: ComplexOptions): ColumnConverter | null {
   const converter = complexConverter(element, options) ?? scalarElement(element, options)
   if (converter === null) return null
   const [schema, decodeElement] = converter
@@ -77,7 +80,7 @@ function arrayConverter(element: ColumnMapping, options: ComplexOptions): Conver
   return [new Schema('ARRAY', { valueSchema, optional: true }), decode]
 }
 
-function scalarElement({ type }: ColumnMapping, options: ComplexOptions): Converter | null {
+function scalarElement({ type }: ColumnMapping, options: ComplexOptions): ColumnConverter | null {
   if (type !== 'NUMERIC') return type === null ? null : options.scalarConverter(type)
   return [VARIABLE_DECIMAL_SCHEMA, (cell) => toVariableDecimal(Decimal.parse(String(cell)))]
 }

@@ -7,7 +7,7 @@ import {
   type SourceRecord,
   type SourceTaskContext,
 } from '../../../connect/api/index.ts'
-import type { Cell, Cursor, ResultColumn, Row, Session, TableId } from '../dialect.ts'
+import type { Cell, SqlCursor, ResultColumn, SqlRow, Session, TableId } from '../dialect.ts'
 import { timestampOfMs, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, plainNameOf, quotedNameOf } from '../table-names.ts'
 import type { OffsetColumns } from './offset-columns.ts'
@@ -26,12 +26,12 @@ interface QueryOptions extends SourceInput {
 }
 
 interface Result {
-  readonly cursor: Cursor
+  readonly cursor: SqlCursor
   readonly mapping: RowMapping
   readonly idIndex: number | null
   readonly timeIndexes: readonly number[]
   /** Timestamp mode holds back the last row of a batch until it has seen the next timestamp. */
-  held: readonly Row[]
+  held: readonly SqlRow[]
 }
 
 /** The repeated query of one table, and its position. */
@@ -96,7 +96,7 @@ export class PolledQuery {
     this.#result = null
   }
 
-  #convert(result: Result, rows: readonly Row[]): readonly SourceRecord[] {
+  #convert(result: Result, rows: readonly SqlRow[]): readonly SourceRecord[] {
     return rows.map((row) => {
       if (result.idIndex === null) return this.#recordOf(row, result, this.#offset)
       const incrementing = this.#idOf(cellOf(row, result.idIndex, result.cursor))
@@ -107,7 +107,7 @@ export class PolledQuery {
   }
 
   /** Rows may share a timestamp, so only the last of them advances the offset. */
-  #convertByTime(result: Result, fetched: readonly Row[]): readonly SourceRecord[] {
+  #convertByTime(result: Result, fetched: readonly SqlRow[]): readonly SourceRecord[] {
     const rows = [...result.held, ...fetched]
     const times = rows.map((row) => this.#timeOf(row, result))
     result.held = fetched.length === 0 ? [] : rows.splice(-1)
@@ -122,7 +122,7 @@ export class PolledQuery {
     })
   }
 
-  #recordOf(row: Row, { mapping }: Result, sourceOffset: SourceMap): SourceRecord {
+  #recordOf(row: SqlRow, { mapping }: Result, sourceOffset: SourceMap): SourceRecord {
     return {
       topic: this.#topic,
       kafkaPartition: null,
@@ -145,7 +145,7 @@ export class PolledQuery {
     )
   }
 
-  #timeOf(row: Row, { timeIndexes, cursor }: Result): Timestamp {
+  #timeOf(row: SqlRow, { timeIndexes, cursor }: Result): Timestamp {
     const { dialect, calendar } = this.#options.database
     for (const index of timeIndexes) {
       const cell = cellOf(row, index, cursor)
@@ -176,7 +176,7 @@ export class PolledQuery {
     }
   }
 
-  #indexOf({ columns }: Cursor, name: string, expected: keyof typeof OFFSET_TYPES): number {
+  #indexOf({ columns }: SqlCursor, name: string, expected: keyof typeof OFFSET_TYPES): number {
     const column = findColumn(columns, name)
     if (column === undefined) throw new ConnectError(`The result has no column ${name}`)
     // SQLite does not enforce a column's type, so each value is checked instead.
@@ -254,7 +254,7 @@ export function topicOf(table: TableId | null, values: SourceValues): string {
   return values['topic.prefix'] + (table?.name ?? '')
 }
 
-function cellOf(row: Row, index: number, { columns }: Cursor): Cell {
+function cellOf(row: SqlRow, index: number, { columns }: SqlCursor): Cell {
   const raw = row[index] ?? null
   const normalize = columns[index]?.normalize
   return raw === null || normalize === undefined ? raw : normalize(raw)

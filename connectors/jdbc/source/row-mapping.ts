@@ -13,7 +13,13 @@ import {
 } from '../../../connect/api/index.ts'
 import { splitDays } from '../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
-import { UNSET_SCALE, type Cell, type ResultColumn, type Row, type ValueType } from '../dialect.ts'
+import {
+  UNSET_SCALE,
+  type Cell,
+  type ResultColumn,
+  type SqlRow,
+  type ValueType,
+} from '../dialect.ts'
 import {
   calendarOf,
   dateTextOf,
@@ -23,7 +29,7 @@ import {
   type Timestamp,
 } from '../sql-calendar.ts'
 import { UTC } from '../../common/time-zone.ts'
-import { complexConverter, type Converter, type Decode } from './complex-columns.ts'
+import { complexConverter, type ColumnConverter, type Decode } from './complex-columns.ts'
 import type { SourceInput } from './source-input.ts'
 import type { SourceValues } from './source-settings.ts'
 
@@ -83,7 +89,7 @@ export class RowMapping {
     return JSON.stringify(columns) === this.#signature
   }
 
-  structOf(row: Row): Struct {
+  structOf(row: SqlRow): Struct {
     const struct = new Struct(this.schema)
     for (const { name, index, decode } of this.#fields) {
       try {
@@ -108,7 +114,7 @@ export function parseInt64(cell: Cell): number | bigint | null {
 }
 
 /** Returns null for a column that is omitted. */
-function columnConverter(column: ResultColumn, options: MappingOptions): Converter | null {
+function columnConverter(column: ResultColumn, options: MappingOptions): ColumnConverter | null {
   const { values, context } = options
   const subject = `The column ${column.name} of ${options.description}`
   const differs = (text: string): void => rejectDifference(context, `${subject} ${text}`)
@@ -116,7 +122,7 @@ function columnConverter(column: ResultColumn, options: MappingOptions): Convert
   if (difference !== null) differs(difference)
 
   const type = column.type === 'NUMERIC' ? numericTypeOf(column, values) : column.type
-  const scalarConverter = (scalar: ValueType): Converter =>
+  const scalarConverter = (scalar: ValueType): ColumnConverter =>
     converterOf(scalar, column, { ...options, differs })
   const complex = values['sql.complex.types.enable']
     ? complexConverter(column, {
@@ -186,7 +192,11 @@ function numericTypeOf(
   return digits > 2 ? 'INT16' : 'INT8'
 }
 
-function converterOf(type: ValueType, column: ResultColumn, options: ColumnOptions): Converter {
+function converterOf(
+  type: ValueType,
+  column: ResultColumn,
+  options: ColumnOptions,
+): ColumnConverter {
   const { dialect, calendar } = options.database
   switch (type) {
     case 'BOOLEAN':
@@ -246,7 +256,7 @@ function decodeFloat(cell: Cell): number {
   return Number.isNaN(value) && cell !== 'NaN' ? reject(cell, 'number') : value
 }
 
-function decimalConverter({ precision = 0, scale: declared = 0 }: ResultColumn): Converter {
+function decimalConverter({ precision = 0, scale: declared = 0 }: ResultColumn): ColumnConverter {
   const scale = declared === UNSET_SCALE ? -UNSET_SCALE : declared
   const parameters = { scale: String(scale), 'connect.decimal.precision': String(precision) }
   const decode: Decode = (cell) => {
@@ -260,7 +270,7 @@ function decimalConverter({ precision = 0, scale: declared = 0 }: ResultColumn):
   return [decimalSchema(scale, { parameters }), decode]
 }
 
-function timestampConverter({ values, database, differs }: ColumnOptions): Converter {
+function timestampConverter({ values, database, differs }: ColumnOptions): ColumnConverter {
   const { dialect, calendar } = database
   const granularity = values['timestamp.granularity'].toLowerCase()
   if (granularity === 'connect_logical') {

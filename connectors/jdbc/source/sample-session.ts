@@ -16,7 +16,7 @@ import {
 import { isJsonObject, jsonText, type Json } from '../../../src/base/exact-json.ts'
 import { UTC } from '../../common/time-zone.ts'
 import type { Database } from '../database.ts'
-import type { Cell, ColumnMapping, Cursor, ResultColumn, TableDefinition } from '../dialect.ts'
+import type { Cell, ColumnMapping, SqlCursor, ResultColumn, TableDefinition } from '../dialect.ts'
 import { dateTextOf, timestampOfMs, type TemporalType, type Timestamp } from '../sql-calendar.ts'
 import { findColumn, storedNameOf } from '../table-names.ts'
 import { queryOf, type SourceValues } from './source-settings.ts'
@@ -114,7 +114,7 @@ export class SampleSession {
     return Promise.resolve(timestampOfMs(this.#timestampMs))
   }
 
-  openCursor(sql: string): Promise<Cursor> {
+  openCursor(sql: string): Promise<SqlCursor> {
     const rows = [this.#columns.map(({ cell }) => cell)]
     this.sql = sql
     return Promise.resolve({ columns: this.#columns, read: () => Promise.resolve(rows.splice(0)) })

@@ -1,7 +1,7 @@
 // The original joins the query, its own criteria and the suffix with spaces, and prepares the result
 // with a JDBC driver. Kafkette sends plain SQL, so it handles the driver's syntax here.
 import { rejectDifference, type PluginContext } from '../../../connect/api/index.ts'
-import { isCode, tokenize, type DatabaseKind, type Token } from './sql-tokens.ts'
+import { isCode, tokenize, type DatabaseKind, type SqlToken } from './sql-tokens.ts'
 
 /** The clauses that select new rows. They are empty in bulk mode. */
 export interface Criteria {
@@ -11,8 +11,8 @@ export interface Criteria {
 }
 
 export class SelectStatement {
-  readonly #query: readonly Token[]
-  readonly #suffix: readonly Token[]
+  readonly #query: readonly SqlToken[]
+  readonly #suffix: readonly SqlToken[]
   readonly #database: DatabaseKind
 
   constructor(query: string, suffix: string, database: DatabaseKind) {
@@ -90,7 +90,7 @@ export class SelectStatement {
   }
 }
 
-function render(tokens: readonly Token[], bounds: readonly string[] = []): string {
+function render(tokens: readonly SqlToken[], bounds: readonly string[] = []): string {
   const unused = [...bounds]
   return tokens
     .map(({ text }) => {

@@ -5,7 +5,7 @@ export type DatabaseKind = JdbcTarget['kind']
 
 const KINDS = ['space', 'lineComment', 'comment', 'string', 'name', 'word', 'symbol'] as const
 const PLAIN_STRING = /'[^']*(?:''[^']*)*'?/
-const COMMON: Readonly<Record<Token['kind'], readonly RegExp[]>> = {
+const COMMON: Readonly<Record<SqlToken['kind'], readonly RegExp[]>> = {
   space: [/\s+/],
   lineComment: [/--[^\r\n]*/],
   comment: [/\/\*[^]*?(?:\*\/|$)/],
@@ -36,14 +36,14 @@ const SYNTAX: Readonly<Record<DatabaseKind, Partial<typeof COMMON>>> = {
   },
 }
 
-export interface Token {
+export interface SqlToken {
   /** A `name` is a quoted identifier. */
   readonly kind: (typeof KINDS)[number]
   readonly text: string
 }
 
 /** The texts of the tokens add up to `sql`. */
-export function tokenize(sql: string, database: DatabaseKind): readonly Token[] {
+export function tokenize(sql: string, database: DatabaseKind): readonly SqlToken[] {
   const syntax = { ...COMMON, ...SYNTAX[database] }
   const groups = KINDS.map(
     (kind) => `(?<${kind}>${syntax[kind].map(({ source }) => source).join('|')})`,
@@ -55,6 +55,6 @@ export function tokenize(sql: string, database: DatabaseKind): readonly Token[] 
   }))
 }
 
-export function isCode({ kind }: Token): boolean {
+export function isCode({ kind }: SqlToken): boolean {
   return kind !== 'space' && kind !== 'comment' && kind !== 'lineComment'
 }

@@ -1,6 +1,6 @@
 // Predicts the errors that the outermost level of a statement causes on any database of its kind.
 import type { Harm } from '../../../connect/api/index.ts'
-import { isCode, tokenize, type DatabaseKind, type Token } from './sql-tokens.ts'
+import { isCode, tokenize, type DatabaseKind, type SqlToken } from './sql-tokens.ts'
 
 /** In the order that SQL requires. Servers accept the last group in various orders. */
 const CLAUSES = [
@@ -20,9 +20,9 @@ export interface StatementProblem {
 }
 
 interface Statement {
-  readonly code: readonly Token[]
+  readonly code: readonly SqlToken[]
   /** The outermost level of `code`. */
-  readonly tokens: readonly Token[]
+  readonly tokens: readonly SqlToken[]
   /** `tokens` in upper case. A name after a dot is no keyword, and is empty. */
   readonly words: readonly string[]
   readonly selected: readonly SelectedColumn[]
@@ -135,8 +135,8 @@ function clauseProblem(words: readonly string[]): StatementProblem | null {
 }
 
 /** Keeps only the closing parenthesis of each nested part. Returns null if they are unbalanced. */
-function outermostOf(tokens: readonly Token[]): readonly Token[] | null {
-  const outermost: Token[] = []
+function outermostOf(tokens: readonly SqlToken[]): readonly SqlToken[] | null {
+  const outermost: SqlToken[] = []
   let depth = 0
   for (const token of tokens) {
     if (token.text === '(' || token.text === '[') depth += 1
@@ -147,7 +147,7 @@ function outermostOf(tokens: readonly Token[]): readonly Token[] | null {
   return depth === 0 ? outermost : null
 }
 
-function selectedColumns(list: readonly Token[]): readonly SelectedColumn[] {
+function selectedColumns(list: readonly SqlToken[]): readonly SelectedColumn[] {
   return list.flatMap((token, index) => {
     if ((list[index + 1]?.text ?? ',') !== ',') return []
 
@@ -165,7 +165,7 @@ function selectedColumns(list: readonly Token[]): readonly SelectedColumn[] {
 }
 
 /** The tables that qualify a column, and null if it also appears alone. */
-function qualifiersOf(name: string, tokens: readonly Token[]): Set<string | null> {
+function qualifiersOf(name: string, tokens: readonly SqlToken[]): Set<string | null> {
   const qualifiers = tokens.flatMap((token, index) => {
     if (nameOf(token) !== name || tokens[index + 1]?.text === '.') return []
     return [tokens[index - 1]?.text === '.' ? nameOf(tokens[index - 2]) : null]
@@ -173,7 +173,7 @@ function qualifiersOf(name: string, tokens: readonly Token[]): Set<string | null
   return new Set(qualifiers)
 }
 
-function nameOf(token: Token | undefined): string | null {
+function nameOf(token: SqlToken | undefined): string | null {
   if (token?.kind === 'name') return token.text.slice(1, -1).toLowerCase()
   return token?.kind === 'word' ? token.text.toLowerCase() : null
 }

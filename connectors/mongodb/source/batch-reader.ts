@@ -1,7 +1,7 @@
 import type { AbstractCursor, Document } from 'mongodb'
-import type { SourceValues } from './source-settings.ts'
+import type { MongoSourceValues } from './source-settings.ts'
 
-export interface Batch {
+export interface ChangeBatch {
   readonly documents: readonly Buffer[]
   /** For a change stream, the position after the batch. It advances even if the batch is empty. */
   readonly resumeToken: Document | null
@@ -14,7 +14,7 @@ export interface Batch {
  */
 export class BatchReader {
   readonly #cursor: AbstractCursor<unknown>
-  #next: Promise<Batch> | null = null
+  #next: Promise<ChangeBatch> | null = null
 
   constructor(cursor: AbstractCursor<unknown>) {
     this.#cursor = cursor
@@ -25,7 +25,7 @@ export class BatchReader {
     return this.#cursor.id !== undefined
   }
 
-  async read(): Promise<Batch> {
+  async read(): Promise<ChangeBatch> {
     const batch = await (this.#next ?? this.#fetch())
     this.#next = batch.isLast ? null : this.#fetch()
     // The next read reports the failure.
@@ -33,7 +33,7 @@ export class BatchReader {
     return batch
   }
 
-  async #fetch(): Promise<Batch> {
+  async #fetch(): Promise<ChangeBatch> {
     const cursor = this.#cursor
     const first = await cursor.tryNext()
     const documents = first === null ? [] : [first, ...cursor.readBufferedDocuments()]
@@ -48,6 +48,6 @@ export class BatchReader {
 }
 
 /** The server's own default is 16 MiB per batch, which would only cost memory. */
-export function batchSizeOf(values: SourceValues): number {
+export function batchSizeOf(values: MongoSourceValues): number {
   return values['batch.size'] > 0 ? values['batch.size'] : values['poll.max.batch.size']
 }

@@ -13,7 +13,7 @@ import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
 import { parseDocumentSetting, parseListSetting } from '../shared-settings.ts'
 import { BatchReader, batchSizeOf } from './batch-reader.ts'
 import { idOf } from './event-records.ts'
-import { startTimeOf, type SourceValues } from './source-settings.ts'
+import { startTimeOf, type MongoSourceValues } from './source-settings.ts'
 
 const RETRY_BACKOFF_MS = 500
 /** The size of the first batch if a command names none, as the original's does by default. */
@@ -32,13 +32,13 @@ const REPLAYED =
 
 interface Options {
   readonly connection: MongoConnection
-  readonly values: SourceValues
+  readonly values: MongoSourceValues
   readonly context: SourceTaskContext
   readonly toleratesErrors: boolean
 }
 
 /** Reads encoded change events, and resumes after a failure or an invalidate event. */
-export class ChangeStream {
+export class ResumingChangeStream {
   readonly #options: Options
   readonly #database: Db
   /** The encoded resume token after the events that `read` has returned. */

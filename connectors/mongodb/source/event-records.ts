@@ -17,7 +17,7 @@ import { BSON_TYPE, findRawField, RawValue, textOf } from '../../databases/bson/
 import { parseMongoUri } from '../../databases/mongodb-uri.ts'
 import { errorSetting } from '../shared-settings.ts'
 import { outputFormatOf, type OutputFormat } from './output-formats.ts'
-import type { SourceValues } from './source-settings.ts'
+import type { MongoSourceValues } from './source-settings.ts'
 import { TopicMapper } from './topic-mapper.ts'
 
 const NO_HEADERS: readonly Header[] = []
@@ -27,7 +27,7 @@ const MAX_CACHED_TOPICS = 10_000
 export class EventRecords {
   readonly partition: SourceMap
   readonly toleratesErrors: boolean
-  readonly #values: SourceValues
+  readonly #values: MongoSourceValues
   readonly #properties: Properties
   readonly #context: PluginContext
   readonly #mapper: TopicMapper
@@ -37,7 +37,7 @@ export class EventRecords {
   /** By the encoded `ns` field. */
   readonly #topics = new Map<string, string>()
 
-  constructor(values: SourceValues, properties: Properties, context: PluginContext) {
+  constructor(values: MongoSourceValues, properties: Properties, context: PluginContext) {
     this.partition = { ns: partitionNameOf(values) }
     this.toleratesErrors = errorSetting(properties, 'tolerance').toLowerCase() === 'all'
     this.#values = values
@@ -156,7 +156,7 @@ export function idOf(event: Buffer): RawValue {
   throw new DataError('The pipeline must not remove or replace _id, which is the source offset')
 }
 
-function partitionNameOf(values: SourceValues): string {
+function partitionNameOf(values: MongoSourceValues): string {
   if (values['offset.partition.name'] !== '') return values['offset.partition.name']
   const { scheme, hosts } = parseMongoUri(values['connection.uri'])
   const { database, collection } = values

@@ -4,16 +4,20 @@ import type { SourceTaskContext } from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { documentOf, encodeDocument, type BsonDocument } from '../../databases/bson/bson-values.ts'
 import { findRawField, rawFields } from '../../databases/bson/raw-bson.ts'
-import { toDriverValue, type MongoConnection, type Namespace } from '../../databases/mongodb.ts'
+import {
+  toDriverValue,
+  type MongoConnection,
+  type MongoNamespace,
+} from '../../databases/mongodb.ts'
 import { parseListSetting } from '../shared-settings.ts'
 import { BatchReader, batchSizeOf } from './batch-reader.ts'
-import type { SourceValues } from './source-settings.ts'
+import type { MongoSourceValues } from './source-settings.ts'
 
 const SYSTEM_DATABASES = ['admin', 'config', 'local']
 
 export async function* readExistingData(
   { driver, client }: MongoConnection,
-  values: SourceValues,
+  values: MongoSourceValues,
   context: SourceTaskContext,
 ): AsyncGenerator<readonly Buffer[], void> {
   const after = parseListSetting(values.pipeline)
@@ -41,8 +45,8 @@ export async function* readExistingData(
 
 /** The stages that turn the documents of a collection into insert events. */
 export function insertEventStages(
-  values: SourceValues,
-  [database, collection]: Namespace,
+  values: MongoSourceValues,
+  [database, collection]: MongoNamespace,
 ): BsonDocument[] {
   const event = documentOf('_id', documentOf('_id', '$_id').set('copyingData', true))
     .set('operationType', 'insert')
@@ -66,11 +70,11 @@ function withNamespaceLast(event: Buffer): Buffer {
 
 async function listNamespaces(
   client: MongoClient,
-  { database, collection }: SourceValues,
+  { database, collection }: MongoSourceValues,
   context: SourceTaskContext,
-): Promise<Namespace[]> {
+): Promise<MongoNamespace[]> {
   if (collection !== '') return [[database, collection]]
-  const namespaces: Namespace[] = []
+  const namespaces: MongoNamespace[] = []
   for (const each of database === '' ? await listDatabases(client, context) : [database]) {
     const collections = await client.db(each).listCollections({}, { nameOnly: true }).toArray()
     const names = collections.map(({ name }) => name).filter((name) => !name.startsWith('system.'))

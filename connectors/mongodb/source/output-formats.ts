@@ -13,7 +13,7 @@ import { implementedClass } from '../shared-settings.ts'
 import { parseAvroSchema } from './avro-schemas.ts'
 import { toConnectValue } from './connect-values.ts'
 import { SchemaInference } from './inferred-schemas.ts'
-import { FORMATTER_PACKAGE, FORMATTERS, type SourceValues } from './source-settings.ts'
+import { FORMATTER_PACKAGE, FORMATTERS, type MongoSourceValues } from './source-settings.ts'
 
 /** Turns a document into a key or a value. Throws `DataError` if it does not fit the schema. */
 export type OutputFormat = (document: RawValue) => SchemaAndValue
@@ -54,7 +54,7 @@ const DEFAULT_SCHEMAS = {
   ),
 }
 
-export function outputFormatOf(values: SourceValues, part: 'key' | 'value'): OutputFormat {
+export function outputFormatOf(values: MongoSourceValues, part: 'key' | 'value'): OutputFormat {
   const formatter = implementedClass(values['output.json.formatter'], FORMATTER_PACKAGE, FORMATTERS)
   const mode = JSON_MODES[formatter]
   const format = values[`output.format.${part}`].toLowerCase()

@@ -8,9 +8,9 @@ import {
 } from '../../databases/bson/bson-values.ts'
 import { valueAtPath, withField } from '../../databases/mongodb-preview/offline-pipeline.ts'
 import { parseAvroSchema } from './avro-schemas.ts'
-import type { SourceValues } from './source-settings.ts'
+import type { MongoSourceValues } from './source-settings.ts'
 
-export function withSchemaFields(document: BsonDocument, values: SourceValues): BsonDocument {
+export function withSchemaFields(document: BsonDocument, values: MongoSourceValues): BsonDocument {
   const examples = (['key', 'value'] as const).flatMap((part) => {
     const text = values[`output.schema.${part}`]
     if (text === '') return []

@@ -22,12 +22,12 @@ import {
   type EventOptions,
 } from '../../databases/mongodb-preview/sample-events.ts'
 import { applyToEvent, pipelineProblem } from '../../databases/mongodb-preview/stream-pipeline.ts'
-import type { Namespace } from '../../databases/mongodb.ts'
+import type { MongoNamespace } from '../../databases/mongodb.ts'
 import { parseDocumentSetting, parseListSetting } from '../shared-settings.ts'
 import { EventRecords } from './event-records.ts'
 import { insertEventStages } from './existing-data.ts'
 import { withSchemaFields } from './schema-examples.ts'
-import { mongoSourceSettings, startupModeOf, type SourceValues } from './source-settings.ts'
+import { mongoSourceSettings, startupModeOf, type MongoSourceValues } from './source-settings.ts'
 import { TopicMapper } from './topic-mapper.ts'
 
 const COPY_PATTERN = 'startup.mode.copy.existing.namespace.regex'
@@ -37,7 +37,7 @@ const POSITION = documentJson(encodeDocument(SAMPLE_TOKEN))
 /** Passes the events of a sample document to the task's `EventRecords`. */
 export class MongoSourcePreview implements SourcePreview {
   readonly needsServer = ['the login and its privileges', 'the replica set']
-  readonly #values: SourceValues
+  readonly #values: MongoSourceValues
   readonly #context: PreviewContext
   readonly #records: EventRecords
   readonly #mapper: TopicMapper
@@ -110,7 +110,7 @@ export class MongoSourcePreview implements SourcePreview {
     return records
   }
 
-  #copy(namespace: Namespace, document: BsonDocument): PipelineResult | null {
+  #copy(namespace: MongoNamespace, document: BsonDocument): PipelineResult | null {
     const event = applyPipeline(insertEventStages(this.#values, namespace), document)
     if (event === null) return null
 
@@ -155,7 +155,7 @@ export class MongoSourcePreview implements SourcePreview {
     }
   }
 
-  #namedCollections(): Namespace[] {
+  #namedCollections(): MongoNamespace[] {
     const { database, collection } = this.#values
     if (collection !== '') return [[database, collection]]
     return this.#mappedNamespaces().filter(
@@ -164,19 +164,19 @@ export class MongoSourcePreview implements SourcePreview {
   }
 
   /** The collection is empty for a key of `topic.namespace.map` that names a database. */
-  #mappedNamespaces(): Namespace[] {
+  #mappedNamespaces(): MongoNamespace[] {
     return [...parseDocumentSetting(this.#values['topic.namespace.map']).keys()]
       .filter((key) => key !== '*' && !key.startsWith('/'))
       .map((key) => key.split('.'))
       .map(([database = '', ...collection]) => [database, collection.join('.')])
   }
 
-  #assumedNamespace(): Namespace {
+  #assumedNamespace(): MongoNamespace {
     return [this.#values.database || 'database', this.#values.collection || 'collection']
   }
 
   /** The mapping has no inverse, so this tries the parts of the topic's name. */
-  #namespaceOf(topic: string): Namespace | undefined {
+  #namespaceOf(topic: string): MongoNamespace | undefined {
     const { database, collection, 'topic.separator': separator } = this.#values
     const parts = topic.split(separator || '.')
     const runs = parts.flatMap((_, start) =>
@@ -189,7 +189,7 @@ export class MongoSourcePreview implements SourcePreview {
     return [
       ...this.#namedCollections(),
       this.#assumedNamespace(),
-      ...databases.flatMap((owner) => collections.map((name): Namespace => [owner, name])),
+      ...databases.flatMap((owner) => collections.map((name): MongoNamespace => [owner, name])),
     ].find((namespace) => this.#mapper.topicOf(...namespace) === topic)
   }
 }

@@ -113,7 +113,7 @@ const SETTINGS = {
   'offset.partition.name': textSetting('Names the offset. Default: the hosts and the namespace.'),
 } as const
 
-export type SourceValues = ValuesOf<typeof SETTINGS>
+export type MongoSourceValues = ValuesOf<typeof SETTINGS>
 
 export const mongoSourceSettings = new ConnectorSettings({
   original: ORIGINAL,
@@ -143,14 +143,14 @@ export const mongoSourceSettings = new ConnectorSettings({
   warn: (values) => [...connectionWarnings(values), ...overriddenSettings(values)],
 })
 
-export function startupModeOf(values: SourceValues): string {
+export function startupModeOf(values: MongoSourceValues): string {
   const mode = values['startup.mode'].toLowerCase()
   if (mode !== '') return mode
   return values['copy.existing'] ? 'copy_existing' : 'latest'
 }
 
 /** Returns null unless the stream starts at a configured time. */
-export function startTimeOf(values: SourceValues): RawValue | null {
+export function startTimeOf(values: MongoSourceValues): RawValue | null {
   const isSet = startupModeOf(values) === 'timestamp' && values[START_TIME] !== ''
   return isSet ? parseStartTime(values[START_TIME]) : null
 }
@@ -169,7 +169,7 @@ function parseStartTime(text: string): RawValue {
 }
 
 /** The original accepts any case in validation, and then fails the task. */
-function spellingProblems(values: SourceValues): SettingProblem[] {
+function spellingProblems(values: MongoSourceValues): SettingProblem[] {
   const names = [
     'change.stream.full.document',
     'change.stream.full.document.before.change',
@@ -183,12 +183,12 @@ function spellingProblems(values: SourceValues): SettingProblem[] {
   })
 }
 
-function overriddenSettings(values: SourceValues): string[] {
+function overriddenSettings(values: MongoSourceValues): string[] {
   const mode = startupModeOf(values)
   const onlyDocuments = values['publish.full.document.only']
   const hasSchema = values['output.format.value'].toLowerCase() === 'schema'
   const copies = mode === 'copy_existing'
-  const requirements: readonly (readonly [keyof SourceValues, boolean, string])[] = [
+  const requirements: readonly (readonly [keyof MongoSourceValues, boolean, string])[] = [
     ['copy.existing', copies, 'startup.mode=copy_existing'],
     ['startup.mode.copy.existing.pipeline', copies, 'startup.mode=copy_existing'],
     ['startup.mode.copy.existing.namespace.regex', copies, 'startup.mode=copy_existing'],

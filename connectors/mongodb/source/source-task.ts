@@ -11,16 +11,16 @@ import { encodeDocument } from '../../databases/bson/bson-values.ts'
 import { valueJson } from '../../databases/bson/extended-json.ts'
 import { parseBsonDocument } from '../../databases/bson/json-parser.ts'
 import { TaskConnection } from '../task-connection.ts'
-import { ChangeStream } from './change-stream.ts'
+import { ResumingChangeStream } from './change-stream.ts'
 import { EventRecords, idOf } from './event-records.ts'
 import { readExistingData } from './existing-data.ts'
-import { mongoSourceSettings, startupModeOf, type SourceValues } from './source-settings.ts'
+import { mongoSourceSettings, startupModeOf, type MongoSourceValues } from './source-settings.ts'
 
 interface Started {
-  readonly values: SourceValues
+  readonly values: MongoSourceValues
   readonly context: SourceTaskContext
   readonly records: EventRecords
-  readonly stream: ChangeStream
+  readonly stream: ResumingChangeStream
 }
 
 /** Copies the existing documents if it is configured to, and then follows the change stream. */
@@ -43,7 +43,10 @@ export class MongoSourceTask implements SourceTask {
     await this.#unlessClosed(async () => {
       const connection = await this.#connection.open('The MongoDB source', values)
       const { toleratesErrors } = records
-      const stream = new ChangeStream({ connection, values, context, toleratesErrors }, token)
+      const stream = new ResumingChangeStream(
+        { connection, values, context, toleratesErrors },
+        token,
+      )
       const copies = token === null && startupModeOf(values) === 'copy_existing'
       await stream.locate(copies)
       if (copies) this.#existingData = readExistingData(connection, values, context)
@@ -98,7 +101,7 @@ export class MongoSourceTask implements SourceTask {
     return batch.length > 0 || this.#pending.length > 0 ? batch : this.#heartbeat(started)
   }
 
-  #take(values: SourceValues): readonly Buffer[] {
+  #take(values: MongoSourceValues): readonly Buffer[] {
     const events = this.#pending.slice(0, values['poll.max.batch.size'])
     this.#pending = this.#pending.slice(events.length)
     return events

@@ -9,7 +9,7 @@ import {
 import { jsonText } from '../../../src/base/exact-json.ts'
 import { AvroSchemaBuilder, type NameRule } from '../../converters/avro/avro-schema-builder.ts'
 import { ANYTHING_TEXT, writeAnything } from '../../converters/avro/schemaless.ts'
-import { WriterCompiler, type Write } from '../../converters/avro/writer-compiler.ts'
+import { WriterCompiler, type WriteAvro } from '../../converters/avro/writer-compiler.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import type { FormatOptions } from './format-settings.ts'
 
@@ -32,7 +32,7 @@ interface CompiledSchema<Layout> {
   readonly schemaText: string
   readonly layout: Layout
   /** Null without a schema. */
-  readonly write: Write | null
+  readonly write: WriteAvro | null
 }
 
 export interface AvroEncoderOptions<Layout> {

@@ -1,7 +1,7 @@
-import type { Program, ProgramCall } from '../../model/program.ts'
+import type { ContainerProgram, ProgramCall } from '../../model/program.ts'
 import { Flags } from '../flags.ts'
 import { writeOutput } from '../files.ts'
-import { defineProgram, ProgramExit, unsupported, type Outcome } from '../outcome.ts'
+import { defineProgram, ProgramExit, unsupported, type ProgramOutcome } from '../outcome.ts'
 import { curlRequest, READ_ERROR, readInput } from './curl-request.ts'
 import {
   addressOf,
@@ -44,7 +44,7 @@ interface Attempt {
   readonly error: ProgramExit | null
 }
 
-export const curl: Program = defineProgram(async (call, outcome) => {
+export const curl: ContainerProgram = defineProgram(async (call, outcome) => {
   const flags = new Flags(call.args, {
     program: 'curl',
     options: OPTIONS + NEUTRAL_OPTIONS,
@@ -73,10 +73,10 @@ export const curl: Program = defineProgram(async (call, outcome) => {
 class Download {
   readonly #call: ProgramCall
   readonly #flags: Flags
-  readonly #outcome: Outcome
+  readonly #outcome: ProgramOutcome
   readonly #startedMs = performance.now()
 
-  constructor(call: ProgramCall, flags: Flags, outcome: Outcome) {
+  constructor(call: ProgramCall, flags: Flags, outcome: ProgramOutcome) {
     this.#call = call
     this.#flags = flags
     this.#outcome = outcome

@@ -4,7 +4,7 @@ import { unescape } from 'node:querystring'
 import type { ConnectionOptions } from 'node:tls'
 import {
   UnsupportedCall,
-  type Change,
+  type ClusterChange,
   type Destination,
   type ProgramCall,
 } from '../../model/program.ts'
@@ -12,7 +12,7 @@ import { ConfigError, messageOf, socketCodeOf } from '../../../src/base/errors.t
 import { splitPair } from '../flags.ts'
 import { assumeReady, openSocket, outOfReach, parseAddress } from '../network.ts'
 import { findFile } from '../files.ts'
-import { unsupported, type Outcome } from '../outcome.ts'
+import { unsupported, type ProgramOutcome } from '../outcome.ts'
 import { serveRedpandaApi } from '../rpk/admin-api.ts'
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
@@ -54,7 +54,7 @@ export interface NoResponse {
 export async function transfer(
   call: ProgramCall,
   request: Request,
-  outcome: Outcome,
+  outcome: ProgramOutcome,
 ): Promise<Response | NoResponse> {
   const { url, method } = request
   const address = addressOf(url)
@@ -145,7 +145,7 @@ export function redirectOf(request: Request, { status, headers }: Response): Req
   return { ...request, url, headers: kept, ...(becomesGet && { method: 'GET', body: undefined }) }
 }
 
-function changeOf(path: string, { kind }: Destination): Change | undefined {
+function changeOf(path: string, { kind }: Destination): ClusterChange | undefined {
   if (/^\/v1\/security\b/.test(path)) return 'users'
   if (/\/v3\/clusters\/.*\/acls\b/.test(path)) return 'acls'
   if (/^\/(connector-plugins|compatibility|admin)\b/.test(path)) return undefined

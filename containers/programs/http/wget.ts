@@ -1,7 +1,7 @@
-import type { Program, ProgramCall } from '../../model/program.ts'
+import type { ContainerProgram, ProgramCall } from '../../model/program.ts'
 import { Flags, optionsOf } from '../flags.ts'
 import { findFile, writeOutput } from '../files.ts'
-import { defineProgram, ProgramExit, unsupported, type Outcome } from '../outcome.ts'
+import { defineProgram, ProgramExit, unsupported, type ProgramOutcome } from '../outcome.ts'
 import {
   basicAuthorization,
   parseUrl,
@@ -26,7 +26,7 @@ const BUSYBOX_IMAGE = /busybox|alpine|curlimages\/|apache\/kafka|edenhill\//
 const GNU_EXIT_CODES = { file: 3, network: 4, certificate: 5, authentication: 6, server: 8 }
 const MAX_REDIRECTS = 20
 
-export const wget: Program = defineProgram(async (call, outcome) => {
+export const wget: ContainerProgram = defineProgram(async (call, outcome) => {
   const args = call.args.map((word) => (word === '-nv' ? '--no-verbose' : word))
   const flags = new Flags(args, { program: 'wget', options: BUSYBOX_OPTIONS + GNU_OPTIONS })
   const [url, other] = flags.positionals
@@ -47,10 +47,10 @@ class Download {
   readonly log: string[] = []
   readonly #call: ProgramCall
   readonly #flags: Flags
-  readonly #outcome: Outcome
+  readonly #outcome: ProgramOutcome
   readonly #isBusybox: boolean
 
-  constructor(call: ProgramCall, flags: Flags, outcome: Outcome) {
+  constructor(call: ProgramCall, flags: Flags, outcome: ProgramOutcome) {
     this.#call = call
     this.#flags = flags
     this.#outcome = outcome

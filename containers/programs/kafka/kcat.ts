@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import type { Program, ProgramCall } from '../../model/program.ts'
+import type { ContainerProgram, ProgramCall } from '../../model/program.ts'
 import {
   KafkaError,
   type Admin,
@@ -24,7 +24,7 @@ const TOPIC_ERRORS: Readonly<Record<string, string>> = {
   LEADER_NOT_AVAILABLE: 'Leader not available (try again)',
 }
 
-export const kcat: Program = defineProgram(async (call, outcome) => {
+export const kcat: ContainerProgram = defineProgram(async (call, outcome) => {
   const flags = new Flags(call.args, { program: 'kcat', options: OPTIONS })
   // Without a terminal, kcat is a producer by default.
   const mode = flags.given.findLast(({ name }) => 'PCLG'.includes(name))?.name ?? 'P'

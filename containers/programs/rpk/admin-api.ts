@@ -12,7 +12,7 @@ type Reply = readonly [status: number, body?: unknown]
 
 const NOT_FOUND: Reply = [404, { message: 'Not found', code: 404 }]
 
-export interface Health {
+export interface RedpandaHealth {
   readonly is_healthy: boolean
   readonly controller_id: number
   readonly all_nodes: readonly number[]
@@ -55,7 +55,7 @@ async function serveProxy(admin: Admin, route: string): Promise<Reply> {
   throw unsupported(`${route} of Redpanda's HTTP Proxy`)
 }
 
-export async function describeHealth(admin: Admin): Promise<Health> {
+export async function describeHealth(admin: Admin): Promise<RedpandaHealth> {
   const { brokers, controllerId } = await admin.describeCluster()
   const partitions = (await admin.describeAllTopics()).flatMap((topic) =>
     topic.partitions.map((each, index) => ({ ...each, name: `kafka/${topic.name}/${index}` })),

@@ -6,7 +6,7 @@ import { splitPair, type Flags } from '../flags.ts'
 import { findFile, readMapping, writeOutput } from '../files.ts'
 import { ProgramExit, unsupported } from '../outcome.ts'
 
-export type Settings = Map<string, string>
+export type RpkSettings = Map<string, string>
 
 /** Each setting's path in a profile, its older variable and its older flags. */
 const SETTINGS: Readonly<
@@ -38,7 +38,7 @@ export const CONNECTION_OPTIONS = `
 
 /** The container's rpk.yaml. */
 export class Profiles {
-  readonly byName: Map<string, Settings> = new Map()
+  readonly byName: Map<string, RpkSettings> = new Map()
   current: string
   readonly #call: ProgramCall
   readonly #path: string
@@ -55,7 +55,7 @@ export class Profiles {
     }
   }
 
-  get(name: string): Settings {
+  get(name: string): RpkSettings {
     const settings = this.byName.get(name)
     if (settings === undefined) throw new ProgramExit(1, `profile "${name}" does not exist`)
     return settings
@@ -74,7 +74,7 @@ export class Profiles {
 }
 
 /** Flags override variables, which override the profile or, without one, redpanda.yaml. */
-export function readSettings(call: ProgramCall, flags: Flags): Settings {
+export function readSettings(call: ProgramCall, flags: Flags): RpkSettings {
   const file = flags.value('config')
   if (file !== undefined && findFile(call, file) === null) {
     call.warn("rpk ignores --config, which names no file; the option for a topic's config is -c")
@@ -102,7 +102,7 @@ export function readSettings(call: ProgramCall, flags: Flags): Settings {
 }
 
 /** Applies `name=value` entries, whose names may also be paths in a profile. */
-export function applyEntries(settings: Settings, entries: readonly string[]): Settings {
+export function applyEntries(settings: RpkSettings, entries: readonly string[]): RpkSettings {
   for (const [given, value] of entries.map((entry) => splitPair(entry, '='))) {
     if (value === undefined) throw new ProgramExit(1, 'rpk: expected a setting as key=value')
 
@@ -115,7 +115,7 @@ export function applyEntries(settings: Settings, entries: readonly string[]): Se
   return settings
 }
 
-export function settingsOfProfile(profile: unknown, relevant: RegExp = /./): Settings {
+export function settingsOfProfile(profile: unknown, relevant: RegExp = /./): RpkSettings {
   return applyEntries(
     new Map(),
     flatten(profile, '').filter((entry) => relevant.test(entry)),

@@ -1,21 +1,21 @@
-import type { Change, ProgramCall } from '../../model/program.ts'
+import type { ClusterChange, ProgramCall } from '../../model/program.ts'
 import { KafkaError, type Admin, type Client } from '../../../src/client/index.ts'
 import type { Flags } from '../flags.ts'
 import { asSuperUser, withClient } from '../kafka/clients.ts'
 import { findCluster, parseAddress } from '../network.ts'
-import { unsupported, type Outcome } from '../outcome.ts'
-import { readSettings, type Settings } from './profiles.ts'
+import { unsupported, type ProgramOutcome } from '../outcome.ts'
+import { readSettings, type RpkSettings } from './profiles.ts'
 
 const MIN_COLUMN_WIDTH = 6
 const COLUMN_GAP = 2
 
-export type Row = readonly (string | number | boolean | readonly (string | number)[])[]
+export type RpkRow = readonly (string | number | boolean | readonly (string | number)[])[]
 
 export interface RpkCommand {
   /** In the syntax of `FlagSyntax.options`. */
   readonly options?: string
   readonly minArguments?: number
-  readonly change?: Change
+  readonly change?: ClusterChange
   /** A failure throws `ProgramExit`. */
   readonly run: (rpk: RpkCall) => Promise<void>
 }
@@ -24,10 +24,10 @@ export interface RpkCommand {
 export class RpkCall {
   readonly call: ProgramCall
   readonly flags: Flags
-  readonly outcome: Outcome
-  #settings: Settings | null = null
+  readonly outcome: ProgramOutcome
+  #settings: RpkSettings | null = null
 
-  constructor(call: ProgramCall, flags: Flags, outcome: Outcome) {
+  constructor(call: ProgramCall, flags: Flags, outcome: ProgramOutcome) {
     this.call = call
     this.flags = flags
     this.outcome = outcome
@@ -96,7 +96,7 @@ export function section(title: string, text: string): string {
   return `${title}\n${'='.repeat(title.length)}\n${text}`
 }
 
-export function table(rows: readonly Row[]): string {
+export function table(rows: readonly RpkRow[]): string {
   const cells = rows.map((row) =>
     row.map((cell) => (typeof cell === 'object' ? `[${cell.join(' ')}]` : String(cell))),
   )

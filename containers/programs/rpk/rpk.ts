@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import type { Program } from '../../model/program.ts'
+import type { ContainerProgram } from '../../model/program.ts'
 import { Flags, optionsOf } from '../flags.ts'
 import { defineProgram, unsupported } from '../outcome.ts'
 import { CLUSTER_COMMANDS } from './cluster-commands.ts'
@@ -31,7 +31,7 @@ const ALIASES = [
 ] as const
 const MAX_COMMAND_WORDS = 3
 
-export const rpk: Program = defineProgram(async (call, outcome) => {
+export const rpk: ContainerProgram = defineProgram(async (call, outcome) => {
   const { name, command, args } = findCommand(call.args)
   outcome.change = command.change
 

@@ -20,7 +20,7 @@ import {
   errorText,
   rejectionOf,
   table,
-  type Row,
+  type RpkRow,
   type RpkCall,
   type RpkCommand,
 } from './rpk-call.ts'
@@ -205,7 +205,7 @@ function codeOf(flags: Flags, codes: Readonly<Record<string, number>>, text: str
   return code
 }
 
-function rowOf(acl: AclBinding): Row {
+function rowOf(acl: AclBinding): RpkRow {
   return [
     acl.principal,
     acl.host,

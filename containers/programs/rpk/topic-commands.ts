@@ -14,7 +14,7 @@ import {
   pairsOf,
   rejectionOf,
   table,
-  type Row,
+  type RpkRow,
   type RpkCall,
   type RpkCommand,
 } from './rpk-call.ts'
@@ -141,7 +141,7 @@ async function changeEach(
   change: (admin: Admin, topic: string) => Promise<unknown>,
   harmless?: string,
 ): Promise<boolean> {
-  const rows: Row[] = []
+  const rows: RpkRow[] = []
   const failures: string[] = []
   await rpk.withKafka(async (admin) => {
     for (const name of await selectNames(rpk, admin)) {

@@ -1,6 +1,6 @@
 // The programs with which scripts wait for a server.
 import { isIP } from 'node:net'
-import { UnsupportedCall, type Program, type ProgramCall } from '../../model/program.ts'
+import { UnsupportedCall, type ContainerProgram, type ProgramCall } from '../../model/program.ts'
 import { Flags } from '../flags.ts'
 import { basicAuthorization, parseUrl, transfer, type Request } from '../http/transfer.ts'
 import { isListening, parseAddress } from '../network.ts'
@@ -9,7 +9,7 @@ import { defineProgram, ProgramExit, unsupported } from '../outcome.ts'
 const TIMED_OUT = 124
 const POLL_MS = 200
 
-export const netcat: Program = defineProgram((call) => {
+export const netcat: ContainerProgram = defineProgram((call) => {
   const flags = new Flags(call.args, {
     program: 'nc',
     options: 'z verbose|v wait|w= q= i= N n 4 send-only',
@@ -37,7 +37,7 @@ export const netcat: Program = defineProgram((call) => {
 })
 
 /** Unless it is strict, wait-for-it runs its command after a timeout too. */
-export const waitForIt: Program = defineProgram(async (call) => {
+export const waitForIt: ContainerProgram = defineProgram(async (call) => {
   const [args, command] = splitCommand(call.args)
   const flags = new Flags(args, {
     program: 'wait-for-it',
@@ -56,7 +56,7 @@ export const waitForIt: Program = defineProgram(async (call) => {
   return runCommand(call, command)
 })
 
-export const waitFor: Program = defineProgram(async (call) => {
+export const waitFor: ContainerProgram = defineProgram(async (call) => {
   const [args, command] = splitCommand(call.args)
   const flags = new Flags(args, { program: 'wait-for', options: 'timeout|t= quiet|q' })
   if (!flags.positionals.every((target) => target.includes(':')))
@@ -67,7 +67,7 @@ export const waitFor: Program = defineProgram(async (call) => {
 })
 
 /** The helper in Bitnami's images. */
-export const waitForPort: Program = defineProgram(async (call) => {
+export const waitForPort: ContainerProgram = defineProgram(async (call) => {
   const flags = new Flags(call.args, {
     program: 'wait-for-port',
     options: 'host|h= state|s= timeout|t=',
@@ -80,7 +80,7 @@ export const waitForPort: Program = defineProgram(async (call) => {
   return 0
 })
 
-export const dockerize: Program = defineProgram(async (call) => {
+export const dockerize: ContainerProgram = defineProgram(async (call) => {
   // Every supported option has a value, and the command starts at the first other word.
   const command = [...call.args]
   const args: string[] = []

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { request, useAction, type Call } from '../state/requests.ts'
+import { request, useAction, type ServerCall } from '../state/requests.ts'
 import type { ProcessState } from '../../model/frame.ts'
 import { hasExited } from '../../model/process-state.ts'
 import { useDashboard } from '../state/context.ts'
@@ -10,7 +10,7 @@ interface ActionButtonProps {
   /** Completes the accessible name, because a page has many buttons with the same verb. */
   readonly target: string
   /** Null disables the button. */
-  readonly call: Call | null
+  readonly call: ServerCall | null
   readonly onSend?: () => void
 }
 

@@ -1,7 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { usePage } from './pager.tsx'
 
-export interface Column<Row> {
+export interface DataTableColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => ComponentChildren
   /** `number` is right-aligned, and `text` is user text that may wrap anywhere. */
@@ -14,7 +14,7 @@ interface TableProps<Row> {
   /** The plural that names the rows, such as `groups`. */
   readonly noun: string
   readonly rows: readonly Row[]
-  readonly columns: readonly Column<Row>[]
+  readonly columns: readonly DataTableColumn<Row>[]
   /** Shown instead of an empty table. */
   readonly empty: string
   readonly pageSize?: number
@@ -56,6 +56,6 @@ export function Table<Row>(props: TableProps<Row>): JSX.Element {
   )
 }
 
-function classOf<Row>({ kind, isSecondary }: Column<Row>): string | undefined {
+function classOf<Row>({ kind, isSecondary }: DataTableColumn<Row>): string | undefined {
   return isSecondary === true ? `wide-only ${kind ?? ''}` : kind
 }

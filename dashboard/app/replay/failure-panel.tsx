@@ -1,14 +1,14 @@
 import type { JSX } from 'preact'
 import type { Recording } from '../../model/recording.ts'
 import { failuresOf, isRoutineError } from '../../model/request-filter.ts'
-import type { Trace } from '../../model/trace.ts'
+import type { TraceDetails } from '../../model/trace.ts'
 import { Badge } from '../components/badge.tsx'
 import { formatCount, formatNumber } from '../format.ts'
 import { linkTo } from '../state/location.ts'
 
 interface FailurePanelProps {
   readonly recording: Recording
-  readonly trace: Trace
+  readonly trace: TraceDetails
   /** Called when the reader follows a link, whose number is that of the last step. */
   readonly onFollow: () => void
 }

@@ -7,7 +7,7 @@ const MAX_STEP_MS = 1000
 
 export const REPLAY_SPEEDS: readonly number[] = [0.05, 0.1, 0.25, 0.5, 1, 2, 5]
 
-export interface Player {
+export interface ReplayPlayer {
   readonly speed: number
   readonly setSpeed: (speed: number) => void
   readonly step: number
@@ -20,13 +20,13 @@ export interface Player {
 }
 
 /** The position in a replay, which the keyboard also controls. */
-export function usePlayer(replay: Replay, openingStep: number): Player {
+export function usePlayer(replay: Replay, openingStep: number): ReplayPlayer {
   const { frames, lastStep, notableSteps } = replay
   const [{ step, isPlaying }, setState] = useState({ step: openingStep, isPlaying: false })
   const [speed, setSpeed] = useState(1)
   const seek = (to: number): void =>
     setState({ step: Math.max(0, Math.min(lastStep, to)), isPlaying: false })
-  const player: Player = {
+  const player: ReplayPlayer = {
     step,
     isPlaying,
     speed,
@@ -60,7 +60,7 @@ export function usePlayer(replay: Replay, openingStep: number): Player {
 }
 
 /** Leaves a key to the browser or to the focused control if it has a meaning there. */
-function handleKey(event: KeyboardEvent, player: Player, lastStep: number): void {
+function handleKey(event: KeyboardEvent, player: ReplayPlayer, lastStep: number): void {
   const { key, shiftKey, altKey, ctrlKey, metaKey, target } = event
   const isIn = (selector: string): boolean => target instanceof Element && target.matches(selector)
   if (altKey || ctrlKey || metaKey || isIn('input[type=search], select, textarea, dialog *, pre'))

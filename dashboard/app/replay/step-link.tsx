@@ -5,13 +5,13 @@ import { Problem } from '../components/problem.tsx'
 import { formatNumber } from '../format.ts'
 import { useDashboard } from '../state/context.ts'
 import { openingView, parseFragment } from '../state/location.ts'
-import type { Player } from './player.ts'
+import type { ReplayPlayer } from './player.ts'
 
 /** Browsers limit how often a page may replace its URL. */
 const WRITE_DELAY_MS = 350
 
 interface StepLinkProps {
-  readonly player: Player
+  readonly player: ReplayPlayer
   readonly lastStep: number
 }
 

@@ -4,13 +4,13 @@ import { Icon } from '../components/icon.tsx'
 import { formatNumber } from '../format.ts'
 import { SpeedSelect } from './speed-select.tsx'
 import { useTimeFormat } from '../state/context.ts'
-import { REPLAY_SPEEDS, type Player } from './player.ts'
+import { REPLAY_SPEEDS, type ReplayPlayer } from './player.ts'
 import type { Replay } from './replay.ts'
 import { StepLink } from './step-link.tsx'
 
 interface TimelineProps {
   readonly replay: Replay
-  readonly player: Player
+  readonly player: ReplayPlayer
   /** False in a lesson, which has its own links and primary action. */
   readonly isStandalone: boolean
 }

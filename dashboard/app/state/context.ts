@@ -4,7 +4,7 @@ import type { Taught } from '../../model/concepts.ts'
 import type { FeedItem } from '../../model/feed-item.ts'
 import type { Frame } from '../../model/frame.ts'
 import type { PageData } from '../../model/page-data.ts'
-import type { Trace } from '../../model/trace.ts'
+import type { TraceDetails } from '../../model/trace.ts'
 import { formatElapsed, formatElapsedMs } from '../format.ts'
 import type { LagHistory } from './lag-history.ts'
 
@@ -15,7 +15,7 @@ export interface Dashboard {
   readonly feed: readonly FeedItem[]
   readonly lagHistory: LagHistory
   /** Set in the trace of a test. It covers all steps. */
-  readonly trace?: Trace
+  readonly trace?: TraceDetails
   /** See `StreamMessage.isBusy`. */
   readonly isBusy?: boolean
   /** Omitted on a live page. */

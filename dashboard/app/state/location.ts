@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
-import type { Trace } from '../../model/trace.ts'
+import type { TraceDetails } from '../../model/trace.ts'
 
 export type ViewName =
   | 'map'
@@ -15,7 +15,7 @@ export type ViewName =
   | 'requests'
 
 /** The URL fragment: `#groups?id=billing`. `id` selects an item of the view. */
-export interface Location extends Fragment {
+export interface PageLocation extends Fragment {
   readonly id: string | null
 }
 
@@ -24,7 +24,7 @@ interface Fragment {
   readonly query: URLSearchParams
 }
 
-export function openingView(trace: Trace | undefined): ViewName {
+export function openingView(trace: TraceDetails | undefined): ViewName {
   return trace === undefined ? 'flow' : 'topics'
 }
 
@@ -37,7 +37,7 @@ export function linkTo(
   return text === '' ? `#${view}` : `#${view}?${text}`
 }
 
-export function useLocation(): Location {
+export function useLocation(): PageLocation {
   const [hash, setHash] = useState(location.hash)
   useLayoutEffect(() => {
     const update = (): void => setHash(location.hash)

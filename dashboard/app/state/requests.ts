@@ -7,7 +7,7 @@ const POLL_MS = 1000
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>
 
 /** A request to the server. `path` is relative to the page, such as `control/brokers/1/kill`. */
-export interface Call {
+export interface ServerCall {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
   readonly path: string
   readonly body?: object
@@ -20,7 +20,7 @@ export interface Polled<Value> {
 }
 
 /** Rejects with the server's message if the response is an error. */
-export async function request<Value>(call: Call, signal?: AbortSignal): Promise<Value> {
+export async function request<Value>(call: ServerCall, signal?: AbortSignal): Promise<Value> {
   const { method, path, body } = call
   const response = await fetch(path, {
     method,

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { messageOf } from '../format.ts'
-import { request, type Call, type Polled } from './requests.ts'
+import { request, type ServerCall, type Polled } from './requests.ts'
 
 const TYPING_PAUSE_MS = 300
 
@@ -10,7 +10,7 @@ export interface Preview<Value> extends Polled<Value> {
 }
 
 /** Sends a request that changes nothing whenever the viewer stops typing. Null sends none. */
-export function usePreview<Value>(call: Call | null): Preview<Value> {
+export function usePreview<Value>(call: ServerCall | null): Preview<Value> {
   const key = JSON.stringify(call)
   const [result, setResult] = useState<Polled<Value> & { readonly key?: string }>({
     value: null,

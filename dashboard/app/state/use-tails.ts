@@ -1,10 +1,10 @@
 import { useEffect } from 'preact/hooks'
-import type { PartitionState } from '../../model/frame.ts'
+import type { FramePartition } from '../../model/frame.ts'
 import { useDashboard } from './context.ts'
 import { request } from './requests.ts'
 
 /** A broker reports a limited number of tails, so a view requests those that it lacks. */
-export function useTails(shown: readonly PartitionState[]): void {
+export function useTails(shown: readonly FramePartition[]): void {
   const hasServer = useDashboard().page.features !== null
   const missing = hasServer ? shown.filter(lacksTail).map(({ id }) => id) : []
 
@@ -17,6 +17,6 @@ export function useTails(shown: readonly PartitionState[]): void {
   }, [missing.join()])
 }
 
-function lacksTail({ replicas }: PartitionState): boolean {
+function lacksTail({ replicas }: FramePartition): boolean {
   return replicas.some(({ log }) => log !== null && log.end > log.start && log.tail === undefined)
 }

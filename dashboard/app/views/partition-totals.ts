@@ -1,6 +1,6 @@
-import type { Frame, LogState, PartitionState } from '../../model/frame.ts'
+import type { Frame, LogState, FramePartition } from '../../model/frame.ts'
 
-export type Health = 'healthy' | 'under-replicated' | 'under-min-isr' | 'offline'
+export type PartitionCondition = 'healthy' | 'under-replicated' | 'under-min-isr' | 'offline'
 
 export interface Totals {
   readonly partitions: number
@@ -19,7 +19,12 @@ export interface TopicTotals extends Totals {
 }
 
 /** Also counts the failures that the controller has not acted on, since there may be no controller. */
-export function healthOf({ leader, isr, replicas, minInsyncReplicas }: PartitionState): Health {
+export function healthOf({
+  leader,
+  isr,
+  replicas,
+  minInsyncReplicas,
+}: FramePartition): PartitionCondition {
   const live = replicas.filter(({ broker, down }) => down === undefined && isr.includes(broker))
   if (!live.some(({ broker }) => broker === leader)) return 'offline'
   if (isr.length < Math.min(minInsyncReplicas, replicas.length)) return 'under-min-isr'
@@ -27,12 +32,12 @@ export function healthOf({ leader, isr, replicas, minInsyncReplicas }: Partition
 }
 
 /** The leader's log, or else the first known one. */
-export function leaderLogOf({ leader, replicas }: PartitionState): LogState | null {
+export function leaderLogOf({ leader, replicas }: FramePartition): LogState | null {
   const known = replicas.filter(({ log }) => log !== null)
   return (known.find(({ broker }) => broker === leader) ?? known[0])?.log ?? null
 }
 
-export function totalsOf(partitions: readonly PartitionState[]): Totals {
+export function totalsOf(partitions: readonly FramePartition[]): Totals {
   const totals = { underReplicated: 0, offline: 0, offsets: 0, sizeBytes: 0 }
   for (const partition of partitions) {
     const [health, log] = [healthOf(partition), leaderLogOf(partition)]
@@ -44,7 +49,7 @@ export function totalsOf(partitions: readonly PartitionState[]): Totals {
   return { ...totals, partitions: partitions.length }
 }
 
-export function totalsByTopic(partitions: readonly PartitionState[]): readonly TopicTotals[] {
+export function totalsByTopic(partitions: readonly FramePartition[]): readonly TopicTotals[] {
   return [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, all]) => ({
     name,
     replicationFactor: all[0]?.replicas.length ?? 0,

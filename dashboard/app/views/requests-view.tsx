@@ -5,7 +5,7 @@ import type { RequestPage, RequestRow } from '../../model/responses.ts'
 import { Badge } from '../components/badge.tsx'
 import { Checkbox, SelectField, TextField, type Choice } from '../components/fields.tsx'
 import { Problem } from '../components/problem.tsx'
-import { Table, type Column } from '../components/table.tsx'
+import { Table, type DataTableColumn } from '../components/table.tsx'
 import { formatCount, formatElapsedMs, formatTimestamp } from '../format.ts'
 import { useDashboard } from '../state/context.ts'
 import { linkTo, useLocation } from '../state/location.ts'
@@ -13,7 +13,7 @@ import { usePolling, withQuery, type Query } from '../state/requests.ts'
 
 const ALL: Choice = ['', 'All']
 
-const COLUMNS: readonly Column<RequestRow>[] = [
+const COLUMNS: readonly DataTableColumn<RequestRow>[] = [
   { title: 'API', cell: ({ api, version }) => `${api} v${version}` },
   { title: 'Broker', kind: 'number', isSecondary: true, cell: ({ broker }) => broker },
   { title: 'Client ID', kind: 'text', cell: ({ clientId }) => clientId ?? '–' },
@@ -33,7 +33,7 @@ export function RequestsView(): JSX.Element {
       ? polled
       : selectRequests(trace.requests, frame.atMs, { ...filter, error: chosenError })
 
-  const time: Column<RequestRow> = {
+  const time: DataTableColumn<RequestRow> = {
     title: 'Time',
     isSecondary: true,
     cell: ({ atMs }) =>

@@ -1,13 +1,13 @@
 import type { JSX } from 'preact'
-import type { PartitionState, TransactionState } from '../../model/frame.ts'
+import type { FramePartition, FrameTransaction } from '../../model/frame.ts'
 import { StateBadge } from '../components/badge.tsx'
-import { Table, type Column } from '../components/table.tsx'
+import { Table, type DataTableColumn } from '../components/table.tsx'
 import { formatList, formatNumber } from '../format.ts'
 import { useDashboard } from '../state/context.ts'
 import { linkTo } from '../state/location.ts'
 import { leaderLogOf } from './partition-totals.ts'
 
-const TRANSACTION_COLUMNS: readonly Column<TransactionState>[] = [
+const TRANSACTION_COLUMNS: readonly DataTableColumn<FrameTransaction>[] = [
   { title: 'Transactional ID', kind: 'text', cell: ({ id }) => id },
   { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
   { title: 'Coordinator', isSecondary: true, cell: ({ coordinator }) => `Broker ${coordinator}` },
@@ -20,12 +20,12 @@ const TRANSACTION_COLUMNS: readonly Column<TransactionState>[] = [
   },
 ]
 
-interface BlockedPartition extends Pick<PartitionState, 'id'> {
+interface BlockedPartition extends Pick<FramePartition, 'id'> {
   readonly lastStable: number
   readonly highWatermark: number
 }
 
-const BLOCKED_COLUMNS: readonly Column<BlockedPartition>[] = [
+const BLOCKED_COLUMNS: readonly DataTableColumn<BlockedPartition>[] = [
   { title: 'Partition', kind: 'text', cell: ({ id }) => <a href={linkTo('cluster', id)}>{id}</a> },
   { title: 'Last stable offset', kind: 'number', cell: (row) => formatNumber(row.lastStable) },
   {

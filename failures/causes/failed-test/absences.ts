@@ -4,7 +4,7 @@ import { apisSince, eventsOf, settingsFor, topicsOf, unmetCall, type Activity } 
 import { countDelivered, hasReadRecords } from './consumers.ts'
 import { repeatedReads, unreadTopics } from './deliveries.ts'
 import { clientName, count, list, quote, records, recordsOf, writersOf } from './phrases.ts'
-import { always, row, type Row } from './row.ts'
+import { always, row, type FailedTestRule } from './row.ts'
 import {
   describePair,
   examineTopicPairs,
@@ -19,7 +19,7 @@ const PREPARING_APIS = /^(ApiVersions|Sasl.*|Metadata|InitProducerId|.*Telemetry
 const hasFetched = ({ fetched }: { fetched: number }): boolean => fetched > 0
 const isNotWaiting = ({ isWaiting }: { isWaiting: boolean }): boolean => !isWaiting
 
-export const ABSENCES: readonly Row[] = [
+export const ABSENCES: readonly FailedTestRule[] = [
   row('read-uncommitted', examineDirtyReads, {
     needs: [hasFetched],
     text: (it) =>

@@ -6,7 +6,7 @@ import type { LoggedClient, LoggedError } from '../../history/logs/client-log.ts
 import type { LoggedMember, LoggedRead } from '../../history/logs/consumer-log.ts'
 import type { Outage } from '../../history/logs/outage-log.ts'
 import type { RegistryRequest } from '../../history/traffic-history.ts'
-import type { Cluster, Partition } from '../stalled-partition.ts'
+import type { StalledCluster, Partition } from '../stalled-partition.ts'
 
 export type Events = readonly { readonly atMs: number; readonly event: NodeEvent }[]
 
@@ -80,7 +80,7 @@ export interface Sent extends TopicPartition {
   readonly atMs: number
 }
 
-export interface Transaction {
+export interface TestTransaction {
   readonly id: string
   readonly state: 'open' | 'committed' | 'aborted' | 'timed-out'
 }
@@ -88,7 +88,7 @@ export interface Transaction {
 /** Records that a leader appended. */
 export interface Write extends Sent {
   readonly offset: number
-  readonly transaction: Transaction | null
+  readonly transaction: TestTransaction | null
   /** Whether it repeats records that had been appended, but not acknowledged. */
   readonly isRetry: boolean
 }
@@ -148,7 +148,7 @@ export interface KnownRecord extends Omit<Sent, 'records'> {
 }
 
 /** The state of the cluster at the time of the diagnosis. */
-export interface ClusterView extends Pick<Cluster, 'nodes'> {
+export interface ClusterView extends Pick<StalledCluster, 'nodes'> {
   /** Null if no broker has responded, as after the cluster has stopped. */
   readonly topics: ReadonlyMap<string, readonly PartitionView[]> | null
   readonly groups: ReadonlyMap<string, GroupView>

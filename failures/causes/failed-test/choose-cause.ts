@@ -7,11 +7,11 @@ import { EARLIER_TEST, FENCED_SERVICE, POSSIBLE_EARLIER_TEST } from './earlier-t
 import { MISSED_RECORDS } from './missed-records.ts'
 import { EXPIRED_IN_PAUSE, followsFromPause, TIMED_OUT_IN_PAUSE, TIMEOUT } from './pauses.ts'
 import { REJECTIONS } from './rejections.ts'
-import type { Finding, Row } from './row.ts'
+import type { FailedTestFinding, FailedTestRule } from './row.ts'
 import { SERVER_ERRORS } from './server-errors.ts'
 
 /** An earlier cause can bring about a later one, as a failed login leaves a topic without records. */
-export const FAILED_TEST: readonly Row[] = [
+export const FAILED_TEST: readonly FailedTestRule[] = [
   SERVER_ERRORS,
   EXPIRED_IN_PAUSE,
   REJECTIONS,
@@ -41,12 +41,12 @@ const STABLE_MESSAGE_LENGTH = 50
 const MIN_QUOTE_LENGTH = 12
 
 interface Choice {
-  readonly finding: Finding
+  readonly finding: FailedTestFinding
   readonly isLikely: boolean
 }
 
 /** All findings, in order of preference. */
-export function findCauses(test: Activity): readonly Finding[] {
+export function findCauses(test: Activity): readonly FailedTestFinding[] {
   const examined = new Map()
   const findings = FAILED_TEST.flatMap((row) => row.find(test, examined))
 
@@ -55,11 +55,14 @@ export function findCauses(test: Activity): readonly Finding[] {
   )
 }
 
-function isError({ cause }: Finding): boolean {
+function isError({ cause }: FailedTestFinding): boolean {
   return ERRORS.has(cause)
 }
 
-export function chooseCause(findings: readonly Finding[], test: Activity): Choice | undefined {
+export function chooseCause(
+  findings: readonly FailedTestFinding[],
+  test: Activity,
+): Choice | undefined {
   const [first] = findings
   if (first === undefined) return undefined
   if (first.cause === 'broker-failed' && !first.isDoubtful)
@@ -79,7 +82,7 @@ export function chooseCause(findings: readonly Finding[], test: Activity): Choic
 
   // If the period has other tests, only a name in the failure ties a finding to this one.
   const names = namesInFailure(test)
-  const isOwn = (each: Finding): boolean =>
+  const isOwn = (each: FailedTestFinding): boolean =>
     test.scope === 'test' ||
     (test.scope === 'unbounded' && !(isError(each) && isServed)) ||
     each.names.some((name) => names.has(name))
@@ -90,7 +93,10 @@ export function chooseCause(findings: readonly Finding[], test: Activity): Choic
 }
 
 /** Whether the test failed as it would after an error that its client could not report. */
-function hasSymptom({ cause }: Finding, { failure, isTimeout, calls }: Activity): boolean {
+function hasSymptom(
+  { cause }: FailedTestFinding,
+  { failure, isTimeout, calls }: Activity,
+): boolean {
   if (isTimeout) return true
   if (failure === undefined) return calls.at(-1)?.outcome === 'failed'
 
@@ -98,7 +104,7 @@ function hasSymptom({ cause }: Finding, { failure, isTimeout, calls }: Activity)
 }
 
 /** Clients show an error by its name, its Java class, its standard message or the server's own. */
-function isQuoted({ error, reason = '' }: Finding, failure: string): boolean {
+function isQuoted({ error, reason = '' }: FailedTestFinding, failure: string): boolean {
   if (reason.length >= MIN_QUOTE_LENGTH && failure.includes(reason)) return true
   if (!error) return false
 

@@ -2,25 +2,25 @@
 import { keyOf } from '../../../src/base/topic-partition.ts'
 import { hasConnected, unmetCall, type Activity } from './activity.ts'
 import { clientName, quote } from './phrases.ts'
-import { examineOrigins, type Origin } from './record-origins.ts'
-import { always, row, type Finding, type Row } from './row.ts'
+import { examineOrigins, type InputOrigin } from './record-origins.ts'
+import { always, row, type FailedTestFinding, type FailedTestRule } from './row.ts'
 import { findUnreadTopics } from './topic-use.ts'
 
 const WORDING = { text: describeOrigin, advice: adviseOnOrigin }
 
-export const EARLIER_TEST: Row = row('earlier-test', examineOrigins, {
+export const EARLIER_TEST: FailedTestRule = row('earlier-test', examineOrigins, {
   needs: ['isTied'],
   ...WORDING,
 })
 
 /** Other causes take precedence, because such a record need not have affected the test. */
-export const POSSIBLE_EARLIER_TEST: Row = row('earlier-test', examineOrigins, {
+export const POSSIBLE_EARLIER_TEST: FailedTestRule = row('earlier-test', examineOrigins, {
   refutedBy: ['isTied'],
   doubtedBy: [always],
   ...WORDING,
 })
 
-export const FENCED_SERVICE: Row = row('fenced-service', examineFencedMembers, {
+export const FENCED_SERVICE: FailedTestRule = row('fenced-service', examineFencedMembers, {
   needs: ['isComplete', 'isMissed'],
   doubtedBy: ['hasNewClient', ({ isWaiting }) => !isWaiting],
   text: ({ group, test }) =>
@@ -29,7 +29,10 @@ export const FENCED_SERVICE: Row = row('fenced-service', examineFencedMembers, {
 })
 
 /** For the summary. A client that an earlier test has connected may well serve all tests. */
-export function describeEarlierWork(test: Activity, others: readonly Finding[]): readonly string[] {
+export function describeEarlierWork(
+  test: Activity,
+  others: readonly FailedTestFinding[],
+): readonly string[] {
   const finding = others.find(({ cause }) => cause === 'earlier-test')
   if (finding !== undefined) return [finding.text()]
   // Any other such finding is the headline.
@@ -42,7 +45,7 @@ export function describeEarlierWork(test: Activity, others: readonly Finding[]):
   return [`${writerOf(clientId)} of the test ${quote(author.name)} wrote to ${quote(topic)}`]
 }
 
-function describeOrigin({ record, test, input }: Origin): string {
+function describeOrigin({ record, test, input }: InputOrigin): string {
   const reason =
     input === null
       ? `, whose ${writerOf(record.clientId)} wrote it during this test`
@@ -50,7 +53,7 @@ function describeOrigin({ record, test, input }: Origin): string {
   return `the record at offset ${record.offset} of ${keyOf(record)} comes from the earlier test ${quote(test.name)}${reason}`
 }
 
-function adviseOnOrigin({ record, input }: Origin): string {
+function adviseOnOrigin({ record, input }: InputOrigin): string {
   if (input !== null) return 'make that test wait for every result of its input, including retries'
   return record.clientId === null
     ? 'make that test await its calls and stop its timers'

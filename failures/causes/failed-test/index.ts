@@ -13,5 +13,11 @@ export {
 export { chooseCause, findCauses } from './choose-cause.ts'
 export { findConsumers } from './consumers.ts'
 export { clip } from './phrases.ts'
-export { describeNothing, isIdle, listObservations, summarize, type Section } from './summary.ts'
+export {
+  describeNothing,
+  isIdle,
+  listObservations,
+  summarize,
+  type SummarySection,
+} from './summary.ts'
 export { findOlderRecords, findWrites, isAborted } from './writes.ts'

@@ -3,13 +3,13 @@ import { LAG_PATTERNS, type StallPattern } from '../lagging-consumer.ts'
 import { settingsFor } from './activity.ts'
 import * as examine from './deliveries.ts'
 import { clientName, list, quote, records, recordsOf } from './phrases.ts'
-import { always, row, type Row } from './row.ts'
+import { always, row, type FailedTestRule } from './row.ts'
 import { keyOf } from '../../../src/base/topic-partition.ts'
 
 const KEEP_POLLING =
   'keep polling until the records arrive, and check whether the consumer is paused, blocked or has no offset to start from'
 
-export const MISSED_RECORDS: readonly Row[] = [
+export const MISSED_RECORDS: readonly FailedTestRule[] = [
   row('open-transaction', examine.transactions, {
     needs: ['isOpen', 'needsCommit'],
     text: (it) =>

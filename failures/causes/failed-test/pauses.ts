@@ -2,7 +2,7 @@
 import { eventsOf, libraryFor, settingsFor, type Activity } from './activity.ts'
 import { findEviction, hasPollTimeout } from './deliveries.ts'
 import { quote } from './phrases.ts'
-import { row, type Finding, type Row } from './row.ts'
+import { row, type FailedTestFinding, type FailedTestRule } from './row.ts'
 
 /** How test runners and clients report that a wait has ended in vain. */
 export const TIMEOUT: RegExp = /timed.?out|timeout(error|exception| of | \(?>)|deadline exceeded/i
@@ -23,7 +23,7 @@ const AVOID_PAUSE = 'remove the breakpoint or the blocking call'
 
 const isExplained = ({ pausedMs }: { readonly pausedMs: number }): boolean => pausedMs > 0
 
-export const EXPIRED_IN_PAUSE: readonly Row[] = [
+export const EXPIRED_IN_PAUSE: readonly FailedTestRule[] = [
   row('expired-in-pause', examineMembers, {
     needs: ['wasRunning', isExplained],
     text: (it) => `a member of ${it.name} lost its partitions, because ${describePause(it)}`,
@@ -44,7 +44,7 @@ export const EXPIRED_IN_PAUSE: readonly Row[] = [
   }),
 ]
 
-export const TIMED_OUT_IN_PAUSE: Row = row('timed-out-in-pause', examineTimeout, {
+export const TIMED_OUT_IN_PAUSE: FailedTestRule = row('timed-out-in-pause', examineTimeout, {
   needs: [isExplained],
   text: (it) => `${it.isRequest ? 'a request' : 'the test'} timed out, and ${describePause(it)}`,
   advice: (it, test) =>
@@ -52,14 +52,17 @@ export const TIMED_OUT_IN_PAUSE: Row = row('timed-out-in-pause', examineTimeout,
 })
 
 /** Whether the error of a finding only follows from an expiry that a pause explains. */
-export function followsFromPause({ error }: Finding, findings: readonly Finding[]): boolean {
+export function followsFromPause(
+  { error }: FailedTestFinding,
+  findings: readonly FailedTestFinding[],
+): boolean {
   return AFTER_EXPIRY.test(error ?? '') && findings.some((it) => it.cause === 'expired-in-pause')
 }
 
 /** A long pause that is no cause can still explain one, such as the duplicates of a retried request. */
 export function describeLongPauses(test: Activity): string | null {
   const pausedMs = sumLongPauses(test.pauses)
-  const isCause = (it: Row): boolean => it.find(test, new Map()).length > 0
+  const isCause = (it: FailedTestRule): boolean => it.find(test, new Map()).length > 0
   if (pausedMs === 0 || [...EXPIRED_IN_PAUSE, TIMED_OUT_IN_PAUSE].some(isCause)) return null
 
   return describePause({ pausedMs })

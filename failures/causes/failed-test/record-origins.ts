@@ -34,7 +34,7 @@ interface Records {
   readonly holders: (word: string) => readonly ParsedRecord[]
 }
 
-export interface Origin {
+export interface InputOrigin {
   readonly record: KnownRecord
   readonly test: EarlierTest
   /** The earlier test's record of which this one is a result; null if that test wrote this one. */
@@ -42,7 +42,9 @@ export interface Origin {
   readonly isTied: boolean
 }
 
-export function* examineOrigins(test: Activity): Iterable<Origin & { readonly topic: string }> {
+export function* examineOrigins(
+  test: Activity,
+): Iterable<InputOrigin & { readonly topic: string }> {
   const all = test.earlierTests.records.map(parse)
   const index = new Map<string, ParsedRecord[]>()
   for (const record of all) {
@@ -72,7 +74,11 @@ export function* examineOrigins(test: Activity): Iterable<Origin & { readonly to
 }
 
 /** The earlier test called `k.produce`, or has left a client that writes beside this test's own. */
-function findByAuthor(record: ParsedRecord, { own }: Records, test: Activity): Origin | undefined {
+function findByAuthor(
+  record: ParsedRecord,
+  { own }: Records,
+  test: Activity,
+): InputOrigin | undefined {
   const { author, clientId, topic, atMs } = record
   if (author === undefined) return undefined
 
@@ -109,7 +115,7 @@ function findById(
   record: ParsedRecord,
   records: Records,
   test: Activity,
-): Origin | undefined {
+): InputOrigin | undefined {
   const holders = records.holders(id)
   const [first] = holders
   if (first === undefined || first.topic === record.topic || !first.ids.has(id)) return undefined

@@ -3,7 +3,7 @@ import { LOOP } from '../lagging-consumer.ts'
 import { findStall } from '../stalled-partition.ts'
 import { eventsOf, topicsOf, unmetCall, type Activity, type FailedSend } from './activity.ts'
 import { clientName, describeError, describeOutage, list, quote, records } from './phrases.ts'
-import { row, type Row } from './row.ts'
+import { row, type FailedTestRule } from './row.ts'
 import { describePair, examineMissingTopics, examineTopicPairs } from './topic-use.ts'
 import { keyOf } from '../../../src/base/topic-partition.ts'
 
@@ -45,7 +45,7 @@ const HARMLESS_APIS = /^(ApiVersions|LeaveGroup|Heartbeat|.*Telemetry.*)$/
 /** Healthy clients get these many times in a row, while they wait for the cluster. */
 const WAITING = /^(MEMBER_ID_REQUIRED|REBALANCE_IN_PROGRESS|FETCH_SESSION_.*|TOPIC_ALREADY_EXISTS)$/
 
-export const REJECTIONS: readonly Row[] = [
+export const REJECTIONS: readonly FailedTestRule[] = [
   row('misspelled-topic', examineMissingTopics, {
     needs: ['hasSimilar'],
     refutedBy: ['wasDeleted', 'wasReset'],

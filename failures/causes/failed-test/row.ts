@@ -23,14 +23,14 @@ interface Definition<Subject> extends Omit<Rule<Subject>, 'cause'> {
   readonly advice: string | ((subject: Subject, test: Activity) => string)
 }
 
-export interface Row {
+export interface FailedTestRule {
   /** A code from docs/reference/diagnosis.md. */
   readonly cause: string
   /** `examined` keeps the subjects that several rows share. */
-  find(test: Activity, examined: Map<unknown, unknown>): readonly Finding[]
+  find(test: Activity, examined: Map<unknown, unknown>): readonly FailedTestFinding[]
 }
 
-export interface Finding extends Pick<Mentions, 'error' | 'reason'> {
+export interface FailedTestFinding extends Pick<Mentions, 'error' | 'reason'> {
   readonly cause: string
   /** The topics and groups that it concerns. */
   readonly names: readonly string[]
@@ -46,8 +46,8 @@ export function row<Subject extends object>(
   cause: string,
   examine: (test: Activity) => Iterable<Subject>,
   { doubtedBy = [], text, advice, ...conditions }: Definition<InTest<NoInfer<Subject>>>,
-): Row {
-  const findingOf = (subject: InTest<Subject>, test: Activity): Finding => {
+): FailedTestRule {
+  const findingOf = (subject: InTest<Subject>, test: Activity): FailedTestFinding => {
     const { group, error, reason } = subject as Mentions
     return {
       cause,
@@ -60,7 +60,7 @@ export function row<Subject extends object>(
     }
   }
 
-  const find: Row['find'] = (test, examined) => {
+  const find: FailedTestRule['find'] = (test, examined) => {
     if (!examined.has(examine)) examined.set(examine, [...examine(test)])
 
     return (examined.get(examine) as Subject[])

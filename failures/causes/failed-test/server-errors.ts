@@ -2,7 +2,7 @@
 import type { RegistryRequest } from '../../history/traffic-history.ts'
 import { apisSince, eventsOf, type Activity } from './activity.ts'
 import { clientName, quote } from './phrases.ts'
-import { row, type Row } from './row.ts'
+import { row, type FailedTestRule } from './row.ts'
 
 const NOT_FOUND = 404
 const REGISTRY_ADVICE: Readonly<Record<number, string>> = {
@@ -11,7 +11,7 @@ const REGISTRY_ADVICE: Readonly<Record<number, string>> = {
   422: 'correct the schema',
 }
 
-export const SERVER_ERRORS: readonly Row[] = [
+export const SERVER_ERRORS: readonly FailedTestRule[] = [
   row('broker-failed', examineOutages, {
     needs: ['isOngoing', 'hasStoppedByItself'],
     doubtedBy: ['hasInjectedFault'],

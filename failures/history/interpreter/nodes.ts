@@ -2,7 +2,7 @@
 import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { RecordedEvent } from '../../../src/ports/events.ts'
 import { errorName } from '../../../src/wire/error-codes.ts'
-import type { NodeFact, Rejected, Written } from '../facts.ts'
+import type { NodeFact, Rejected, WrittenBatch } from '../facts.ts'
 
 interface Append extends TopicPartition {
   readonly error: number
@@ -35,7 +35,7 @@ export function interpretEvent(event: RecordedEvent): NodeFact | null {
 }
 
 /** Unlike a response, a leader's own result exists with acks=0, and shows a retry. */
-export function interpretAppend(append: Append): Written | Rejected {
+export function interpretAppend(append: Append): WrittenBatch | Rejected {
   const { topic, partition, baseOffset: offset } = append
   if (append.error !== 0) {
     const error = errorName(append.error)

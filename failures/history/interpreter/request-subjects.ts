@@ -4,7 +4,7 @@ import type { ApiName, RequestOf } from '../../../src/wire/request.ts'
 import { canNameTopics } from '../../../src/wire/requested-topics.ts'
 import type { ArrivedRequest } from '../logs/request-log.ts'
 
-export type Subject = 'topic' | 'partition' | 'group' | 'transactionalId'
+export type RequestSubject = 'topic' | 'partition' | 'group' | 'transactionalId'
 
 /** The request fields that hold an ID, a list of IDs, or a list of structs with the first field. */
 const ID_FIELDS = {
@@ -44,7 +44,7 @@ function readIds(request: object, fields: readonly [string, ...string[]]): reado
     .map((item) => (typeof item === 'string' ? item : (Reflect.get(item, fields[0]) as string)))
 }
 
-export function canName(api: ApiName, subject: Subject): boolean {
+export function canName(api: ApiName, subject: RequestSubject): boolean {
   // The names are in the order of their keys, which have gaps.
   let key = apiNames.indexOf(api)
   while (apiByKey(key)?.name !== api) key += 1

@@ -4,7 +4,14 @@ import type { ApiName, RequestOf } from '../../../src/wire/request.ts'
 import type { RequestedTopic } from '../../../src/wire/topic-layout.ts'
 import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { Commit, Fetcher, InterpretedRequest, Join, RequestFact, Sent } from '../facts.ts'
+import type {
+  CommitFact,
+  FetcherKind,
+  InterpretedRequest,
+  Join,
+  RequestFact,
+  Sent,
+} from '../facts.ts'
 import { readSentBatch } from '../records/sent-batch.ts'
 import { METADATA_TOPIC_ID } from '../service-topics.ts'
 
@@ -128,7 +135,7 @@ function groupOf({ groupId, groups }: CommonFields): string | null {
   return groupId || groups?.[0]?.groupId || null
 }
 
-function fetcherOf(api: string, body: unknown): Fetcher | null {
+function fetcherOf(api: string, body: unknown): FetcherKind | null {
   if (api !== 'Fetch') return api === 'ShareFetch' ? 'consumer' : null
 
   const { topics, replicaId, replicaState } = body as RequestOf<'Fetch'>
@@ -183,7 +190,7 @@ function readPositions(
 function readCommits(
   { groupId, topics }: Pick<RequestOf<'OffsetCommit' | 'TxnOffsetCommit'>, 'groupId' | 'topics'>,
   { nameOf }: Context,
-  transaction: Pick<Commit, 'isTransactional' | 'producerId' | 'isUnfenced'>,
+  transaction: Pick<CommitFact, 'isTransactional' | 'producerId' | 'isUnfenced'>,
 ): readonly RequestFact[] {
   return topics.flatMap(({ name, topicId, partitions }) =>
     partitions.map(({ partitionIndex, committedOffset }) => ({

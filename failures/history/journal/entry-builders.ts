@@ -1,5 +1,11 @@
 import { present } from '../../../src/base/assert.ts'
-import type { CommitEntry, EndTxnEntry, LogEntry, ProduceEntry, RecordContent } from '../entries.ts'
+import type {
+  CommitEntry,
+  EndTxnEntry,
+  PartitionLogEntry,
+  ProduceEntry,
+  RecordContent,
+} from '../entries.ts'
 import type { NodeFact, RequestFact, Sent } from '../facts.ts'
 import { decodeSent } from '../records/sent-batch.ts'
 import type { Arrival } from './latest-requests.ts'
@@ -17,7 +23,7 @@ export function writeEntryOf(
 }
 
 /** Null for a fact that cannot explain a lost or duplicated record. */
-export function logEntryOf(fact: NodeFact, atMs: number): LogEntry | null {
+export function logEntryOf(fact: NodeFact, atMs: number): PartitionLogEntry | null {
   if (fact.kind !== 'elected' && fact.kind !== 'truncated') return null
 
   const { topic, partition, broker } = fact

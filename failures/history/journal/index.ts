@@ -8,7 +8,7 @@ export {
   type FetchEntry,
   type JournalEntry,
   type LastRequestEntry,
-  type Outcome,
+  type RequestOutcome,
   type ProduceEntry,
   type RecordContent,
   type RecordPosition,

@@ -2,17 +2,17 @@
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { keyOf } from '../../../src/base/topic-partition.ts'
 import type { Fact, FactOf } from '../facts.ts'
-import type { Connection } from './consumer-log.ts'
+import type { FetchConnection } from './consumer-log.ts'
 import { LimitedMap } from '../../../src/base/limited-map.ts'
 
 /** The number of connections, and of groups, that are kept for each partition and client ID. */
 const KEPT_CONSUMERS = 200
 
 /** A group member's assignment as its client knows it, even if the member has been evicted. */
-export interface Assignment {
+export interface KnownAssignment {
   readonly group: string
   /** The connection that received it. */
-  readonly connection: Connection
+  readonly connection: FetchConnection
   /** The time since which the member has had each of its partitions. */
   readonly acquiredMs: ReadonlyMap<string, number>
   /** The times of the member's first and latest assignment. */
@@ -24,7 +24,7 @@ export interface Assignment {
 
 /** The fetches of one partition on one connection. */
 export interface Position {
-  readonly connection: Connection
+  readonly connection: FetchConnection
   readonly firstMs: number
   lastMs: number
   offset: number
@@ -43,16 +43,16 @@ export interface PartitionUse {
 
 /** The latest assignments and fetch positions. Consumers outlive a reset, so this log does too. */
 export class PositionLog {
-  readonly #assignments = new LimitedMap<Assignment>()
+  readonly #assignments = new LimitedMap<KnownAssignment>()
   readonly #uses = new LimitedMap<PartitionUse>()
   /** The partitions in the latest Fetch of each connection, including those of its session. */
   readonly #fetches = new LimitedMap<{ positions: Map<string, Position>; lastMs: number }>()
 
-  assignments(): readonly Assignment[] {
+  assignments(): readonly KnownAssignment[] {
     return [...this.#assignments.values()]
   }
 
-  assignmentOf(group: string, memberId: string): Assignment | undefined {
+  assignmentOf(group: string, memberId: string): KnownAssignment | undefined {
     return this.#assignments.get(`${memberId} ${group}`)
   }
 
@@ -61,7 +61,11 @@ export class PositionLog {
   }
 
   /** Takes the facts of one request or response. */
-  add({ broker, clientId, clientPort }: Connection, facts: readonly Fact[], atMs: number): void {
+  add(
+    { broker, clientId, clientPort }: FetchConnection,
+    facts: readonly Fact[],
+    atMs: number,
+  ): void {
     const connection = { broker, clientId, clientPort }
     const last = facts.at(-1)?.kind
     if (last === 'fetching' || last === 'continuing') return this.#fetch(connection, facts, atMs)
@@ -82,7 +86,7 @@ export class PositionLog {
     }
   }
 
-  #assign(connection: Connection, fact: FactOf<'assigned'>, atMs: number): void {
+  #assign(connection: FetchConnection, fact: FactOf<'assigned'>, atMs: number): void {
     const { group, memberId, partitions } = fact
     const old = this.assignmentOf(group, memberId)
     const acquiredMs = new Map(partitions.map((key) => [key, old?.acquiredMs.get(key) ?? atMs]))
@@ -97,7 +101,11 @@ export class PositionLog {
     })
   }
 
-  #release(old: Assignment | undefined, kept: Assignment['acquiredMs'], atMs: number): void {
+  #release(
+    old: KnownAssignment | undefined,
+    kept: KnownAssignment['acquiredMs'],
+    atMs: number,
+  ): void {
     if (old === undefined) return
 
     for (const partition of old.acquiredMs.keys()) {
@@ -105,7 +113,7 @@ export class PositionLog {
     }
   }
 
-  #fetch(connection: Connection, facts: readonly Fact[], atMs: number): void {
+  #fetch(connection: FetchConnection, facts: readonly Fact[], atMs: number): void {
     const key = connectionKey(connection)
     const session = facts.find((fact) => fact.kind === 'continuing')
     const positions = (session && this.#fetches.get(key)?.positions) ?? new Map<string, Position>()
@@ -129,7 +137,7 @@ export class PositionLog {
     this.#fetches.add(key, { positions, lastMs: atMs })
   }
 
-  #use({ clientId }: Connection, partition: string, atMs: number): PartitionUse {
+  #use({ clientId }: FetchConnection, partition: string, atMs: number): PartitionUse {
     return (
       this.useOf(clientId, partition) ??
       this.#uses.add(`${partition} ${clientId}`, {
@@ -142,6 +150,6 @@ export class PositionLog {
   }
 }
 
-export function connectionKey({ broker, clientPort }: Omit<Connection, 'clientId'>): string {
+export function connectionKey({ broker, clientPort }: Omit<FetchConnection, 'clientId'>): string {
   return `${broker} ${clientPort}`
 }

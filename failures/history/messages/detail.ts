@@ -16,7 +16,7 @@ import { isConnectSecret, isInternal, METADATA_TOPIC_ID } from '../service-topic
 import type { MessageDetail } from '../traffic.ts'
 import { attempt } from '../../../src/base/attempt.ts'
 import { CODEC_NAMES } from '../../../src/base/codec-names.ts'
-import { walkRecords, type BatchRecord, type Container } from '../records/batches.ts'
+import { walkRecords, type BatchRecord, type BatchContainer } from '../records/batches.ts'
 import { countRecords, HIDDEN } from './carried-records.ts'
 import { readBody, type Decoded, type Header } from './decode.ts'
 import { purposeOf } from './purposes.ts'
@@ -150,7 +150,7 @@ class Renderer {
   }
 
   #records(bytes: Buffer, topic: string): unknown {
-    const batches = new Map<Container, unknown[]>()
+    const batches = new Map<BatchContainer, unknown[]>()
     let shown = 0
     attempt(() => {
       for (const [record, batch] of walkRecords(bytes)) {
@@ -183,7 +183,7 @@ class Renderer {
   }
 }
 
-function batchFields({ header: batch }: Container): Struct {
+function batchFields({ header: batch }: BatchContainer): Struct {
   const compression = batch.codec !== 0 && { compression: CODEC_NAMES[batch.codec] }
   if (!('baseOffset' in batch)) return { magic: batch.magic, ...compression }
 

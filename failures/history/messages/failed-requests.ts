@@ -1,6 +1,6 @@
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import type { RecordCell } from '../traffic.ts'
-import type { Message } from './message.ts'
+import type { ObservedMessage } from './message.ts'
 import type { Contact, RequestFailure } from './request-failure.ts'
 
 /** Shorter failures are routine, for example while the leadership moves. */
@@ -37,7 +37,7 @@ export class FailedRequests {
   readonly #streaks = new Map<string, Streak>()
   readonly #lastClients = new Map<string, string>()
 
-  onRequest(message: Message, contact: Contact, isPending?: () => boolean): void {
+  onRequest(message: ObservedMessage, contact: Contact, isPending?: () => boolean): void {
     if (message.header.api.name !== 'Produce') return
 
     const { partitions, acks } = message.summary
@@ -56,7 +56,7 @@ export class FailedRequests {
     }
   }
 
-  onResponse(message: Message, contact: Contact): void {
+  onResponse(message: ObservedMessage, contact: Contact): void {
     const api = message.header.api.name
     if (api === 'Metadata') return this.#noteMetadata(message, contact)
     if (api !== 'Produce' && api !== 'Fetch') return
@@ -86,7 +86,7 @@ export class FailedRequests {
   }
 
   /** A producer sends no Produce request while its metadata has no leader. */
-  #noteMetadata({ summary }: Message, contact: Contact): void {
+  #noteMetadata({ summary }: ObservedMessage, contact: Contact): void {
     for (const id of summary.leaderless ?? []) {
       if (this.#lastClients.get(keyOf('produce', id)) !== contact.client) continue
       this.#reject('produce', id, { ...contact, api: 'Metadata', error: 'LEADER_NOT_AVAILABLE' })

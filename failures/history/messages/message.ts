@@ -15,7 +15,7 @@ export interface MessageOptions {
   /** Without the size prefix. It is only borrowed. */
   readonly frame: Buffer
   /** Null for a request. */
-  readonly request: Message | null
+  readonly request: ObservedMessage | null
   /** If set, the message is interpreted at once. Returns the partitions about which it has news. */
   readonly findChanges?: (facts: readonly Fact[], request: InterpretedRequest) => readonly string[]
   readonly topicNames: TopicNames
@@ -29,9 +29,9 @@ type Transit = Pick<MessageState, 'id' | 'from' | 'to' | 'sentMs' | 'arrivalMs' 
 export type MessageContent = Omit<MessageState, keyof Transit>
 
 /** A request or a response, which is decoded only if a viewer needs it. */
-export class Message {
+export class ObservedMessage {
   readonly header: Header
-  readonly request: Message | null
+  readonly request: ObservedMessage | null
   #changes: readonly string[] = []
   readonly #topicNames: TopicNames
   #frame: Buffer | null

@@ -1,7 +1,7 @@
 // Decides from its facts what a message means to a viewer: its kind, its partitions and its records.
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
-import type { Fact, Fetcher, InterpretedRequest, ResponseFact } from '../facts.ts'
+import type { Fact, FetcherKind, InterpretedRequest, ResponseFact } from '../facts.ts'
 import { isInternal } from '../service-topics.ts'
 import type { MessageKind, MessagePartition, MessageState } from '../traffic.ts'
 import { acquiredRecords, carriedRecords, changesMetadata } from './carried-records.ts'
@@ -19,7 +19,7 @@ export interface Summary extends Pick<MessageState, 'kind' | 'partitions' | 'err
   /** The partitions without a leader in a Metadata response. */
   readonly leaderless?: readonly string[]
   /** The remaining fields are those of a request that its response depends on. */
-  readonly fetcher?: Fetcher
+  readonly fetcher?: FetcherKind
   readonly acks?: number
   /** The request inside an Envelope. */
   readonly forwarded?: Header | null

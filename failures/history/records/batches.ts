@@ -18,7 +18,7 @@ export type ReadSegment = (position: number, length: number) => Buffer
 /** A broker decodes on its own thread, where a small request could otherwise stall it. */
 const MAX_WALKED_BYTES = 1024 * 1024 + 1024
 
-export interface Batch {
+export interface ParsedBatch {
   readonly header: BatchHeader
   readonly bytes: Buffer
   /** Set for transactional records. */
@@ -26,7 +26,7 @@ export interface Batch {
 }
 
 /** A batch, or its equivalent for a message set, which has no producer state. */
-export interface Container extends Pick<Batch, 'transaction'> {
+export interface BatchContainer extends Pick<ParsedBatch, 'transaction'> {
   readonly header: BatchHeader | Pick<BatchHeader, 'magic' | 'codec'>
 }
 
@@ -43,7 +43,7 @@ export interface BatchRecord extends DecodedRecord {
 export function* readBatches(
   records: Buffer,
   aborted: Fetched['aborted'] | null = null,
-): Generator<Batch> {
+): Generator<ParsedBatch> {
   const ordered = aborted?.toSorted((a, b) => a.firstOffset - b.firstOffset) ?? []
   const abortsByProducer = Map.groupBy(ordered, ({ producerId }) => producerId)
   const otherOutcome = aborted === null ? 'unknown' : 'committed'
@@ -68,7 +68,7 @@ export function* readSegmentBackwards(
   read: ReadSegment,
   endOffset: number,
   maxBytes: number,
-): Generator<Batch> {
+): Generator<ParsedBatch> {
   const positions: number[] = []
   for (let position = 0; ;) {
     // Preallocation or a crash leaves zeros after the last batch.
@@ -88,12 +88,12 @@ export function* readSegmentBackwards(
 }
 
 /** Whether the batch is complete, and matches its CRC. */
-export function isIntact({ bytes }: Batch): boolean {
+export function isIntact({ bytes }: ParsedBatch): boolean {
   return isBatchCrcValid(bytes, 0)
 }
 
 /** For a search of the bytes. The result's CRC is not updated. */
-export function decompressBatch(batch: Batch): Batch {
+export function decompressBatch(batch: ParsedBatch): ParsedBatch {
   const { bytes, header } = batch
   if (header.codec === 0) return batch
 
@@ -103,7 +103,10 @@ export function decompressBatch(batch: Batch): Batch {
 }
 
 /** Throws `WireError` if the batch is malformed, or decompresses to more than `maxBytes`. */
-export function* recordsOf({ bytes, header }: Batch, maxBytes?: number): Generator<BatchRecord> {
+export function* recordsOf(
+  { bytes, header }: ParsedBatch,
+  maxBytes?: number,
+): Generator<BatchRecord> {
   const decoder = new BatchDecoder(bytes, 0, header, maxBytes)
   while (decoder.hasNext) yield header.isControl ? asControl(decoder.next()) : decoder.next()
 }
@@ -118,7 +121,7 @@ function asControl(record: DecodedRecord): BatchRecord {
 export function* walkRecords(
   bytes: Buffer,
   aborted?: Fetched['aborted'],
-): Generator<readonly [BatchRecord, Container]> {
+): Generator<readonly [BatchRecord, BatchContainer]> {
   try {
     if (isMessageSet(bytes)) return yield* walkMessages(bytes)
 
@@ -131,7 +134,7 @@ export function* walkRecords(
 }
 
 function* walkMessages(bytes: Buffer): ReturnType<typeof walkRecords> {
-  let set: Container | null = null
+  let set: BatchContainer | null = null
   for (const entry of splitEntries(bytes)) {
     const outer = readMessage(entry)
     const { magic, codec } = outer

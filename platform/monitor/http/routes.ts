@@ -15,7 +15,7 @@ export interface RouteParams {
   readonly topic?: string
 }
 
-export interface Route {
+export interface MonitorRoute {
   readonly method: 'GET' | 'DELETE'
   readonly url: string
   readonly handle: (monitor: LagMonitor, params: RouteParams) => ApiResponse
@@ -24,7 +24,7 @@ export interface Route {
 const CLUSTER = '/v3/kafka/:cluster'
 const GROUP = `${CLUSTER}/consumer/:group`
 
-export const ROUTES: readonly Route[] = [
+export const ROUTES: readonly MonitorRoute[] = [
   { method: 'GET', url: '/v3/kafka', handle: listClusters },
   { method: 'GET', url: CLUSTER, handle: describeCluster },
   { method: 'GET', url: `${CLUSTER}/topic`, handle: listTopics },

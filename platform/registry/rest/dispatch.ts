@@ -9,7 +9,7 @@ import { REGISTRY_PEER } from '../client/registry-types.ts'
 import { RegistryError } from '../client/registry-types.ts'
 import { InvalidSchemaError } from '../formats/schema-format.ts'
 import type { RegistryNode } from '../registry-node.ts'
-import { CONTEXT_PREFIX, RawText, RestRequest, type Route } from './route.ts'
+import { CONTEXT_PREFIX, RawText, RestRequest, type RegistryRoute } from './route.ts'
 
 const FORWARDED = 'x-forward'
 
@@ -22,7 +22,7 @@ export interface DispatchOptions {
 }
 
 export async function dispatch(
-  route: Route,
+  route: RegistryRoute,
   request: FastifyRequest,
   options: DispatchOptions,
 ): Promise<HttpResponse> {
@@ -40,7 +40,7 @@ export async function dispatch(
 }
 
 async function write(
-  route: Route,
+  route: RegistryRoute,
   request: FastifyRequest,
   options: DispatchOptions,
 ): Promise<HttpResponse> {
@@ -72,7 +72,7 @@ async function write(
 }
 
 async function run(
-  route: Route,
+  route: RegistryRoute,
   request: FastifyRequest,
   node: RegistryNode,
 ): Promise<HttpResponse> {
@@ -89,7 +89,11 @@ async function run(
 }
 
 /** Rejects a request for a route that is newer than the configured release. */
-function checkRouteExists(route: Route, request: FastifyRequest, { config }: RegistryNode): void {
+function checkRouteExists(
+  route: RegistryRoute,
+  request: FastifyRequest,
+  { config }: RegistryNode,
+): void {
   const { apiVersion } = config
   const hasPath = apiVersion.isAtLeast('7.0') || !CONTEXT_PREFIX.test(request.originalUrl)
   if (hasPath && apiVersion.hasRoute(callOf(route, request))) return
@@ -103,12 +107,16 @@ export function noRouteError(hasOtherMethods: boolean): RegistryError {
 }
 
 /** Resolves a route's optional subject. A context in the path counts as a subject. */
-function callOf({ call }: Route, { params, originalUrl }: FastifyRequest): string {
+function callOf({ call }: RegistryRoute, { params, originalUrl }: FastifyRequest): string {
   const hasSubject = 'subject' in (params as object) || CONTEXT_PREFIX.test(originalUrl)
   return call.replace('/:subject?', hasSubject ? '/:subject' : '')
 }
 
-function restRequestOf(route: Route, request: FastifyRequest, node: RegistryNode): RestRequest {
+function restRequestOf(
+  route: RegistryRoute,
+  request: FastifyRequest,
+  node: RegistryNode,
+): RestRequest {
   const { apiVersion } = node.config
   const query = new URLSearchParams(/\?(.*)/s.exec(request.url)?.[1])
   for (const name of apiVersion.unknownParameters(callOf(route, request))) query.delete(name)

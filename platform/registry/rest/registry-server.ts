@@ -11,7 +11,11 @@ import {
 } from '../../../src/real/config-providers.ts'
 import { clientTls, serverTls } from '../../../src/real/tls-settings.ts'
 import { urlOf } from '../leader-election.ts'
-import { parseRegistryConfig, type Listener, type RegistryConfig } from '../registry-config.ts'
+import {
+  parseRegistryConfig,
+  type RegistryListener,
+  type RegistryConfig,
+} from '../registry-config.ts'
 import { RegistryNode, type RegistryLog } from '../registry-node.ts'
 import { BasicAuth } from './basic-auth.ts'
 import { openListener, type OpenListener } from './listener.ts'
@@ -38,7 +42,7 @@ export class RegistryServer {
   readonly #options: RegistryServerOptions
   readonly #listeners: OpenListener[] = []
   readonly #closing = new AbortController()
-  #bound: readonly Listener[] = []
+  #bound: readonly RegistryListener[] = []
 
   constructor(options: RegistryServerOptions) {
     this.#options = options

@@ -11,22 +11,22 @@ import {
 } from '../formats/schema-format.ts'
 import type { SchemaRequest } from '../service/registration.ts'
 import { COMPATIBILITY_LEVELS } from '../service/subject-settings.ts'
-import type { Metadata, RuleSet, SubjectConfig } from '../store/records.ts'
+import type { SchemaMetadata, RuleSet, SubjectConfig } from '../store/records.ts'
 
-export type Body = Readonly<Record<string, unknown>>
+export type RequestBody = Readonly<Record<string, unknown>>
 
 interface FieldTypes {
   string: string
   boolean: boolean
   integer: number
-  object: Body
+  object: RequestBody
   array: readonly unknown[]
 }
 
 /** Checks that only Confluent's Java plugins perform. */
 const UNSUPPORTED_CONFIGS = ['validateFields', 'validateRules', 'aliasForDeks']
 
-export function parseBody(bytes: Buffer | undefined): Body {
+export function parseBody(bytes: Buffer | undefined): RequestBody {
   const text = bytes?.toString().replace(/^\uFEFF/, '') ?? ''
   if (text.trim() === '') throw new RegistryError(422, 'The request body must not be empty')
   const violation = findJsonLimitViolation(text)
@@ -37,7 +37,7 @@ export function parseBody(bytes: Buffer | undefined): Body {
   } catch (error) {
     throw new RegistryError(400, `The request body is not valid JSON: ${messageOf(error)}`)
   }
-  if (typeOf(body) === 'object') return body as Body
+  if (typeOf(body) === 'object') return body as RequestBody
   throw new RegistryError(400, `The request body must be a JSON object, not ${typeOf(body)}`)
 }
 
@@ -52,7 +52,7 @@ export function field<Type extends keyof FieldTypes>(
   name: string,
   type: Type,
 ): FieldTypes[Type] | undefined {
-  const value = (body as Body | null)?.[name] ?? undefined
+  const value = (body as RequestBody | null)?.[name] ?? undefined
   if (value === undefined || typeOf(value) === type) return value as FieldTypes[Type] | undefined
   const hint = name === 'schema' ? '; put the schema text in a JSON string' : ''
   throw new RegistryError(
@@ -61,7 +61,7 @@ export function field<Type extends keyof FieldTypes>(
   )
 }
 
-export function schemaRequestOf(body: Body, normalize: boolean): SchemaRequest {
+export function schemaRequestOf(body: RequestBody, normalize: boolean): SchemaRequest {
   const schema = field(body, 'schema', 'string') ?? ''
   const extras = [body['metadata'], body['ruleSet']].map((each) =>
     each ? JSON.stringify(each) : '',
@@ -107,7 +107,7 @@ function referenceOf(item: unknown): SchemaReference {
 }
 
 /** Omits empty fields. Empty metadata is kept, because absent metadata is inherited. */
-function metadataOf(body: Body | undefined): Metadata | undefined {
+function metadataOf(body: RequestBody | undefined): SchemaMetadata | undefined {
   if (body === undefined) return undefined
   const tags = field(body, 'tags', 'object') ?? {}
   const properties = Object.entries(field(body, 'properties', 'object') ?? {})
@@ -124,7 +124,7 @@ function metadataOf(body: Body | undefined): Metadata | undefined {
   })
 }
 
-function ruleSetOf(body: Body | undefined): RuleSet | undefined {
+function ruleSetOf(body: RequestBody | undefined): RuleSet | undefined {
   if (body === undefined) return undefined
   for (const phase of ['migrationRules', 'domainRules', 'encodingRules']) {
     const names = field(body, phase, 'array')?.map((rule) => field(rule, 'name', 'string')) ?? []
@@ -135,14 +135,14 @@ function ruleSetOf(body: Body | undefined): RuleSet | undefined {
   return withoutEmpty(body)
 }
 
-function withoutEmpty(fields: Body): Body {
+function withoutEmpty(fields: RequestBody): RequestBody {
   const isEmpty = (value: unknown): boolean =>
     typeof value === 'object' && Object.keys(value ?? {}).length === 0
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)))
 }
 
 /** Returns the fields to change. One that is present but undefined is to be cleared. */
-export function configChangeOf(body: Body): SubjectConfig {
+export function configChangeOf(body: RequestBody): SubjectConfig {
   const unsupported = UNSUPPORTED_CONFIGS.find((name) => Boolean(body[name]))
   if (unsupported !== undefined) throw new RegistryError(422, `${unsupported} is not supported`)
   const level = field(body, 'compatibility', 'string')?.toUpperCase()

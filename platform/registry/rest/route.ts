@@ -3,7 +3,7 @@ import type { RegistryNode } from '../registry-node.ts'
 import { LATEST } from '../service/lookups.ts'
 import { GLOBAL_CONTEXT, qualify, splitSubject } from '../store/subject-name.ts'
 import type { ApiVersion } from './api-version.ts'
-import { parseBody, type Body } from './request-body.ts'
+import { parseBody, type RequestBody } from './request-body.ts'
 
 /** Places the rest of a path in a context. */
 export const CONTEXT_PREFIX: RegExp = /^\/contexts\/([^/?]+)(?=\/[^/?])/
@@ -18,7 +18,7 @@ export class RawText {
   }
 }
 
-export interface Route {
+export interface RegistryRoute {
   /** The method and path, such as `GET /subjects/:subject/versions`. */
   readonly call: string
   /** Whether the request may change the state, and therefore runs on the leader. */
@@ -77,7 +77,7 @@ export class RestRequest {
     return id
   }
 
-  get body(): Body {
+  get body(): RequestBody {
     return this.#apiVersion.knownFields(parseBody(this.#body))
   }
 

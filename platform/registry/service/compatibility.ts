@@ -1,5 +1,5 @@
 import type { Incompatibility, ParsedSchema } from '../formats/schema-format.ts'
-import type { Metadata, SchemaVersion } from '../store/records.ts'
+import type { SchemaMetadata, SchemaVersion } from '../store/records.ts'
 import type { SchemaParser } from './parsing.ts'
 import type { EffectiveConfig } from './subject-settings.ts'
 
@@ -11,13 +11,13 @@ const SHOWN_CHARACTERS = 10_240
  */
 export async function checkCompatibility(
   parser: SchemaParser,
-  candidate: { readonly parsed: ParsedSchema; readonly metadata: Metadata | undefined },
+  candidate: { readonly parsed: ParsedSchema; readonly metadata: SchemaMetadata | undefined },
   earlier: readonly SchemaVersion[],
   config: EffectiveConfig,
 ): Promise<readonly string[]> {
   const { compatibilityLevel: level, compatibilityGroup: group } = config
   if (level === 'NONE') return []
-  const groupOf = (metadata?: Metadata): unknown => group && metadata?.properties?.[group]
+  const groupOf = (metadata?: SchemaMetadata): unknown => group && metadata?.properties?.[group]
   const inGroup = earlier.filter(
     ({ metadata }) => groupOf(metadata) === groupOf(candidate.metadata),
   )

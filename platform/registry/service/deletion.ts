@@ -1,7 +1,7 @@
 import { RegistryError } from '../client/registry-types.ts'
 import { schemaRecord, type SchemaVersion, type StoreRecord } from '../store/records.ts'
 import type { RegistryState } from '../store/registry-state.ts'
-import type { Change } from '../store/schema-store.ts'
+import type { RegistryChange } from '../store/schema-store.ts'
 import { contextOf } from '../store/subject-name.ts'
 import {
   findVersion,
@@ -18,7 +18,7 @@ export function deleteSubject(
   state: RegistryState,
   subject: string,
   isPermanent: boolean,
-): Change<readonly number[]> {
+): RegistryChange<readonly number[]> {
   const all = state.versionsOf(subject)
   const newest = all.at(-1)
   if (newest === undefined) throw subjectNotFound(subject)
@@ -41,7 +41,7 @@ export function deleteVersion(
   subject: string,
   version: number,
   isPermanent: boolean,
-): Change<number> {
+): RegistryChange<number> {
   const target = findVersion(state, subject, version, isPermanent || version !== LATEST)
   checkWritable(state, subject)
   const name = `Subject '${subject}' Version ${target.version}`

@@ -12,7 +12,7 @@ import {
   type StoreRecord,
 } from '../store/records.ts'
 import type { RegistryState } from '../store/registry-state.ts'
-import type { Change } from '../store/schema-store.ts'
+import type { RegistryChange } from '../store/schema-store.ts'
 import { contextOf, DEFAULT_CONTEXT } from '../store/subject-name.ts'
 import { checkCompatibility } from './compatibility.ts'
 import { tombstoneOf } from './deletion.ts'
@@ -101,7 +101,7 @@ export class Registration {
     return checkCompatibility(this.parser, { ...candidate, metadata }, earlier, config)
   }
 
-  async register(subject: string, given: SchemaRequest): Promise<Change<SchemaVersion>> {
+  async register(subject: string, given: SchemaRequest): Promise<RegistryChange<SchemaVersion>> {
     const state = this.#state
     const registered = await this.findRegistered(subject, given)
     if (registered !== null) return { records: [], result: registered }
@@ -141,7 +141,7 @@ export class Registration {
   }
 
   /** Stores the text unchanged and skips the compatibility check, so that a copy is exact. */
-  async #import(subject: string, request: SchemaRequest): Promise<Change<SchemaVersion>> {
+  async #import(subject: string, request: SchemaRequest): Promise<RegistryChange<SchemaVersion>> {
     const { id, version = this.#nextVersion(subject), normalize: _normalize, ...given } = request
     if (id === undefined) throw notPermitted(subject, 'not in read-write mode')
     const { references } = await this.#prepare(subject, { ...request, normalize: false }, false)
@@ -160,7 +160,7 @@ export class Registration {
     return this.#add({ ...content, subject, version, id, deleted: false }, others)
   }
 
-  #add(added: SchemaVersion, removed: readonly SchemaVersion[]): Change<SchemaVersion> {
+  #add(added: SchemaVersion, removed: readonly SchemaVersion[]): RegistryChange<SchemaVersion> {
     const context = contextOf(added.subject)
     const isNewContext = context !== DEFAULT_CONTEXT && !this.#state.contexts.includes(context)
     const records: StoreRecord[] = [

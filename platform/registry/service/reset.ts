@@ -1,6 +1,6 @@
 import { schemaRecord, type SchemaVersion } from '../store/records.ts'
 import type { RegistryState } from '../store/registry-state.ts'
-import type { Change } from '../store/schema-store.ts'
+import type { RegistryChange } from '../store/schema-store.ts'
 import { contextOf, joinSubject } from '../store/subject-name.ts'
 import { removeSettings, tombstoneOf } from './deletion.ts'
 import { isRetained, RETAINED_SUBJECT, targetOf } from './lookups.ts'
@@ -9,7 +9,7 @@ import { isRetained, RETAINED_SUBJECT, targetOf } from './lookups.ts'
  * Removes every subject, config and mode. Each schema moves to the retained subject of its context,
  * with its ID as the version, so that records and clients that have the ID can still resolve it.
  */
-export function deleteAllButIds(state: RegistryState): Change<void> {
+export function deleteAllButIds(state: RegistryState): RegistryChange<void> {
   const visible = [...state.allVersions()].filter(({ subject }) => !isRetained(subject))
   const retainedOf = ({ subject }: SchemaVersion): string =>
     joinSubject(contextOf(subject), RETAINED_SUBJECT)
@@ -42,7 +42,7 @@ export function deleteAllButIds(state: RegistryState): Change<void> {
 }
 
 /** Writes the schemas and highest IDs of a deleted topic to its successor. */
-export function copyIds(old: RegistryState): Change<void> {
+export function copyIds(old: RegistryState): RegistryChange<void> {
   const versions = [...old.allVersions()]
   const contexts = new Set([...old.contexts, ...versions.map(({ subject }) => contextOf(subject))])
   const maxIds = [...contexts].map(

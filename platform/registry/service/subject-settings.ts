@@ -1,6 +1,6 @@
 // The config and mode of a subject, which fall back to those of its context and the global ones.
 import { RegistryError } from '../client/registry-types.ts'
-import type { Metadata, RuleSet, SubjectConfig } from '../store/records.ts'
+import type { SchemaMetadata, RuleSet, SubjectConfig } from '../store/records.ts'
 import type { RegistryState } from '../store/registry-state.ts'
 import { contextOf, GLOBAL_CONTEXT, joinSubject, splitSubject } from '../store/subject-name.ts'
 
@@ -50,7 +50,9 @@ export function notPermitted(subject: string, condition: string): RegistryError 
 }
 
 /** Later entries override earlier ones. */
-export function mergeMetadata(...all: readonly (Metadata | undefined)[]): Metadata | undefined {
+export function mergeMetadata(
+  ...all: readonly (SchemaMetadata | undefined)[]
+): SchemaMetadata | undefined {
   const present = all.filter((each) => each !== undefined)
   if (present.length <= 1) return present[0]
   const tags = Object.fromEntries(present.flatMap((each) => Object.entries(each.tags ?? {})))

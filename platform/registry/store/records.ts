@@ -2,7 +2,7 @@
 // of their fields matters.
 import { SCHEMA_TYPES, type SchemaReference, type SchemaType } from '../formats/schema-format.ts'
 
-export interface Metadata {
+export interface SchemaMetadata {
   readonly tags?: Readonly<Record<string, readonly string[]>>
   readonly properties?: Readonly<Record<string, string>>
   readonly sensitive?: readonly string[]
@@ -15,7 +15,7 @@ export type RuleSet = Readonly<Record<string, unknown>>
 export interface SchemaContent {
   readonly schemaType: SchemaType
   readonly references: readonly SchemaReference[]
-  readonly metadata?: Metadata
+  readonly metadata?: SchemaMetadata
   readonly ruleSet?: RuleSet
   readonly schema: string
 }
@@ -36,8 +36,8 @@ export interface SubjectConfig {
   readonly compatibilityLevel?: string
   readonly compatibilityPolicy?: string
   readonly compatibilityGroup?: string
-  readonly defaultMetadata?: Metadata
-  readonly overrideMetadata?: Metadata
+  readonly defaultMetadata?: SchemaMetadata
+  readonly overrideMetadata?: SchemaMetadata
   readonly defaultRuleSet?: RuleSet
   readonly overrideRuleSet?: RuleSet
 }
@@ -167,7 +167,7 @@ function decodeVersion(subject: string, version: number, value: Fields): SchemaV
     md5: textOf(value, 'md5', '') || undefined,
     schemaType,
     references,
-    metadata: value['metadata'] as Metadata | undefined,
+    metadata: value['metadata'] as SchemaMetadata | undefined,
     ruleSet: value['ruleSet'] as RuleSet | undefined,
     schema: textOf(value, 'schema'),
     deleted: value['deleted'] === true,

@@ -39,12 +39,14 @@ export interface StoreOptions {
 }
 
 /** The records that an operation has to write, and its result once they are written. */
-export interface Change<Result> {
+export interface RegistryChange<Result> {
   readonly records: readonly StoreRecord[]
   readonly result: Result
 }
 
-export type Plan<Result> = (state: RegistryState) => Change<Result> | Promise<Change<Result>>
+export type RegistryOperation<Result> = (
+  state: RegistryState,
+) => RegistryChange<Result> | Promise<RegistryChange<Result>>
 
 class StoreError extends KafketteError {
   constructor(message: string, options?: { readonly cause?: unknown }) {
@@ -126,14 +128,17 @@ export class SchemaStore {
    * Runs `plan` on the current state and writes its records, one operation at a time. If another
    * writer intervenes, `plan` runs again. After a timeout, the write may still take effect.
    */
-  write<Result>(plan: Plan<Result>): Promise<Result> {
+  write<Result>(plan: RegistryOperation<Result>): Promise<Result> {
     const waiting = { isOver: false }
     const written = this.#writes.then(() => this.#write(plan, waiting))
     this.#writes = written.catch(() => undefined)
     return this.#inTime('Writing to', written).finally(() => (waiting.isOver = true))
   }
 
-  async #write<Result>(plan: Plan<Result>, waiting: { isOver: boolean }): Promise<Result> {
+  async #write<Result>(
+    plan: RegistryOperation<Result>,
+    waiting: { isOver: boolean },
+  ): Promise<Result> {
     const { maxRetries, topic } = this.#options
     for (let attempt = 0; attempt <= maxRetries && !waiting.isOver; attempt += 1) {
       const offset = this.#nextOffset

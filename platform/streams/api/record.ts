@@ -21,7 +21,7 @@ export interface RecordMetadata {
 }
 
 /** The input record that led to another record. Its bytes are absent if a buffer dropped them. */
-export interface Origin extends RecordMetadata {
+export interface RecordOrigin extends RecordMetadata {
   readonly key?: Buffer | null
   readonly value?: Buffer | null
 }
@@ -32,7 +32,7 @@ export interface Origin extends RecordMetadata {
  */
 export interface CurrentRecord {
   /** Null in a punctuator. */
-  origin: Origin | null
+  origin: RecordOrigin | null
   timestampMs: number
   headers: readonly Header[]
 }
@@ -54,7 +54,7 @@ export interface Windowed<K> {
 }
 
 /** An update of a table. `oldValue` is null if the key was absent or no operator needs it. */
-export interface Change<V> {
+export interface TableUpdate<V> {
   readonly newValue: V | null
   readonly oldValue: V | null
 }

@@ -1,6 +1,6 @@
 import type { RecordCache } from '../state/record-cache.ts'
 import type { TaskStorage } from '../state/task-storage.ts'
-import type { Change, CurrentRecord, Header, StreamsRecord } from './record.ts'
+import type { TableUpdate, CurrentRecord, Header, StreamsRecord } from './record.ts'
 import type { Serde } from './serde.ts'
 
 /** A record of a changelog topic, in Java's layout. */
@@ -33,7 +33,7 @@ export interface StoreContext {
 }
 
 /** Receives each update that leaves a cache. Windowed stores pass a `Windowed` key. */
-export type CacheListener = (record: StreamsRecord<unknown, Change<unknown>>) => void
+export type CacheListener = (record: StreamsRecord<unknown, TableUpdate<unknown>>) => void
 
 /** A store of one task, as seen by the task. */
 export interface OpenStore<S> {

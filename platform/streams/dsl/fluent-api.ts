@@ -11,7 +11,7 @@ import { checkCallback, checkOptions } from './api/arguments.ts'
 import type { AsyncOptions, Named, Printed, ProcessOptions } from './api/options.ts'
 import { SessionWindows, SlidingWindows, TimeWindows } from './api/windows.ts'
 import type { DslGraph } from './graph/dsl-graph.ts'
-import type { JoinType, OperatorOptions, Plan, StreamPlan, TablePlan } from './graph/plans.ts'
+import type { JoinType, OperatorOptions, DslPlan, StreamPlan, TablePlan } from './graph/plans.ts'
 import { addForeignKeyJoin } from './joins/foreign-key-join.ts'
 import { addStreamStreamJoin } from './joins/stream-stream-join.ts'
 import { addGlobalJoin, addStreamTableJoin, JOIN_METHODS } from './joins/stream-table-join.ts'
@@ -23,7 +23,7 @@ import {
   addRepartition,
   addSink,
   addStateless,
-  Splitter,
+  BranchSplitter,
 } from './operators/stream-operators.ts'
 import {
   addTableFilter,
@@ -119,7 +119,7 @@ export class Stream {
   }
 
   split(options: Named = {}): BranchedStream {
-    return new BranchedStream(new Splitter(this.plan, options))
+    return new BranchedStream(new BranchSplitter(this.plan, options))
   }
 
   repartition(options: OperatorOptions = {}): Stream {
@@ -183,9 +183,9 @@ export class Stream {
 }
 
 class BranchedStream {
-  readonly #splitter: Splitter
+  readonly #splitter: BranchSplitter
 
-  constructor(splitter: Splitter) {
+  constructor(splitter: BranchSplitter) {
     this.#splitter = splitter
   }
 
@@ -433,8 +433,8 @@ function wrongOperand(method: string, expected: string, found: unknown): Topolog
 
 function checkSameBuilder(
   method: string,
-  one: Pick<Plan, 'graph'>,
-  other: Pick<Plan, 'graph'>,
+  one: Pick<DslPlan, 'graph'>,
+  other: Pick<DslPlan, 'graph'>,
 ): void {
   if (one.graph === other.graph) return
   throw new TopologyError(`Both sides of ${method} must come from the same StreamsBuilder`)

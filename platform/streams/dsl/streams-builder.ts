@@ -14,7 +14,7 @@ import {
   addGlobalTable,
   addSourceTable,
   StreamSources,
-  type SourceOptions,
+  type DslSourceOptions,
 } from './operators/sources.ts'
 
 /**
@@ -30,7 +30,7 @@ export class StreamsBuilder {
     topics: string | readonly string[] | RegExp,
     options: StreamOptions<K, V> = {},
   ): KStream<K, V> {
-    const plan = this.#sources.add(topics, options as SourceOptions)
+    const plan = this.#sources.add(topics, options as DslSourceOptions)
     const stream: unknown = new Stream(plan)
     return stream as KStream<K, V>
   }
@@ -40,7 +40,7 @@ export class StreamsBuilder {
     topic: string,
     options: SourceTableOptions<K, V> = {},
   ): KTable<NonNullable<K>, NonNullable<V>> {
-    const plan = addSourceTable(this.#graph, topic, options as SourceOptions)
+    const plan = addSourceTable(this.#graph, topic, options as DslSourceOptions)
     const table: unknown = new Table(plan)
     return table as KTable<NonNullable<K>, NonNullable<V>>
   }
@@ -50,7 +50,7 @@ export class StreamsBuilder {
     topic: string,
     options: GlobalTableOptions<K, V> = {},
   ): GlobalKTable<NonNullable<K>, NonNullable<V>> {
-    const storeName = addGlobalTable(this.#graph, topic, options as SourceOptions)
+    const storeName = addGlobalTable(this.#graph, topic, options as DslSourceOptions)
     return new GlobalTable(this.#graph, storeName)
   }
 

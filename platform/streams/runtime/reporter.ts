@@ -12,7 +12,9 @@ const LOGGED_SKIPS_PER_WINDOW = 10
 /** A broker that closes idle connections causes one failure for each client. */
 const FAILURES_BEFORE_WARNING = 4
 
-export type Listener<Name extends keyof StreamsEvents> = (...args: StreamsEvents[Name]) => void
+export type StreamsListener<Name extends keyof StreamsEvents> = (
+  ...args: StreamsEvents[Name]
+) => void
 
 /** The events, metrics and log of an instance. It also receives the events of the clients. */
 export class Reporter implements EventSink {
@@ -28,7 +30,7 @@ export class Reporter implements EventSink {
   /** Why a client last repeated a request. */
   lastRetry: string | null = null
   readonly #logger: StreamsLogger
-  readonly #listeners: { readonly [Name in keyof StreamsEvents]: Set<Listener<Name>> } = {
+  readonly #listeners: { readonly [Name in keyof StreamsEvents]: Set<StreamsListener<Name>> } = {
     state: new Set(),
     skipped: new Set(),
     restored: new Set(),
@@ -57,7 +59,7 @@ export class Reporter implements EventSink {
     this.#logger.error(message)
   }
 
-  listenersOf<Name extends keyof StreamsEvents>(name: Name): Set<Listener<Name>> {
+  listenersOf<Name extends keyof StreamsEvents>(name: Name): Set<StreamsListener<Name>> {
     if (Object.hasOwn(this.#listeners, name)) return this.#listeners[name]
     const known = Object.keys(this.#listeners)
     throw new ConfigError(

@@ -27,7 +27,7 @@ import { leaveGroupApi } from '../../../src/wire/messages/13-leave-group.ts'
 import { StreamsError } from '../api/errors.ts'
 import type { InstanceContext } from './instance-context.ts'
 import { TasksInvalidError } from './recovery.ts'
-import { assignTasks, type AssignorMember } from './task-assignor.ts'
+import { assignTasks, type TaskAssignorMember } from './task-assignor.ts'
 import { allTasks } from './task-specs.ts'
 import type { TopicLayout } from './topic-layout.ts'
 
@@ -38,7 +38,7 @@ const FIRST_VERSION_WITH_MEMBERS = 3
 const LEAVE_TIMEOUT_MS = 10_000
 const MAX_LEAVE_ATTEMPTS = 4
 
-export type TaskClaims = Pick<AssignorMember, 'owned' | 'localState'>
+export type TaskClaims = Pick<TaskAssignorMember, 'owned' | 'localState'>
 
 /** The user data of a subscription, as JSON. */
 interface SubscriptionData extends Partial<TaskClaims> {
@@ -245,7 +245,7 @@ export class StreamsGroup {
   async #assignmentsFor(round: AssignmentInput): Promise<ReadonlyMap<string, Buffer>> {
     const tasks = allTasks(await present(this.#request, 'a join request').layout)
     const members = round.members.map(
-      ({ memberId, metadata }): AssignorMember & SubscriptionData => {
+      ({ memberId, metadata }): TaskAssignorMember & SubscriptionData => {
         const { generation, userData } = decodeSubscription(metadata)
         const claims = JSON.parse(userData?.toString() ?? '{}') as SubscriptionData
         return { owned: [], localState: {}, ...claims, memberId, generation }

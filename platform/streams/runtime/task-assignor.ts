@@ -5,7 +5,7 @@ export interface AssignableTask {
   readonly subtopology: number
 }
 
-export interface AssignorMember {
+export interface TaskAssignorMember {
   readonly memberId: string
   /** The generation in which the member received `owned`, or -1. */
   readonly generation: number
@@ -21,7 +21,7 @@ export interface AssignorMember {
  */
 export function assignTasks(
   tasks: readonly AssignableTask[],
-  members: readonly AssignorMember[],
+  members: readonly TaskAssignorMember[],
 ): ReadonlyMap<string, readonly string[]> {
   const assignment = new Assignment(tasks, members)
   const owners = members.toSorted((a, b) => b.generation - a.generation)
@@ -42,7 +42,7 @@ export function assignTasks(
 
 /** Spreads a set of tasks over the members, so that their shares differ by at most one. */
 class Quota {
-  readonly #counts = new Map<AssignorMember, number>()
+  readonly #counts = new Map<TaskAssignorMember, number>()
   readonly #minimum: number
   /** How many more members may get one task above the minimum. */
   #extras: number
@@ -52,15 +52,15 @@ class Quota {
     this.#extras = taskCount % memberCount
   }
 
-  countOf(member: AssignorMember): number {
+  countOf(member: TaskAssignorMember): number {
     return this.#counts.get(member) ?? 0
   }
 
-  hasRoom(member: AssignorMember): boolean {
+  hasRoom(member: TaskAssignorMember): boolean {
     return this.countOf(member) < this.#minimum + (this.#extras > 0 ? 1 : 0)
   }
 
-  add(member: AssignorMember, change: 1 | -1): void {
+  add(member: TaskAssignorMember, change: 1 | -1): void {
     const before = this.countOf(member)
     this.#counts.set(member, before + change)
     if (Math.max(before, before + change) === this.#minimum + 1) this.#extras -= change
@@ -68,13 +68,13 @@ class Quota {
 }
 
 class Assignment {
-  readonly #members: readonly AssignorMember[]
+  readonly #members: readonly TaskAssignorMember[]
   readonly #total: Quota
   /** The quota of each task's sub-topology. */
   readonly #quotas = new Map<string, Quota>()
-  readonly #owners = new Map<string, AssignorMember>()
+  readonly #owners = new Map<string, TaskAssignorMember>()
 
-  constructor(tasks: readonly AssignableTask[], members: readonly AssignorMember[]) {
+  constructor(tasks: readonly AssignableTask[], members: readonly TaskAssignorMember[]) {
     this.#members = members
     this.#total = new Quota(tasks.length, members.length)
     for (const group of Map.groupBy(tasks, ({ subtopology }) => subtopology).values()) {
@@ -83,11 +83,11 @@ class Assignment {
     }
   }
 
-  tasksOf(member: AssignorMember): readonly string[] {
+  tasksOf(member: TaskAssignorMember): readonly string[] {
     return [...this.#quotas.keys()].filter((id) => this.#owners.get(id) === member)
   }
 
-  tryAssign(id: string, member: AssignorMember): void {
+  tryAssign(id: string, member: TaskAssignorMember): void {
     const hasRoom = this.#total.hasRoom(member) && this.#quotaOf(id).hasRoom(member)
     if (hasRoom && !this.#owners.has(id)) this.#move(id, member)
   }
@@ -114,11 +114,11 @@ class Assignment {
     }
   }
 
-  #byLoad(): readonly AssignorMember[] {
+  #byLoad(): readonly TaskAssignorMember[] {
     return this.#members.toSorted((a, b) => this.#total.countOf(a) - this.#total.countOf(b))
   }
 
-  #move(id: string, to: AssignorMember): void {
+  #move(id: string, to: TaskAssignorMember): void {
     const from = this.#owners.get(id)
     for (const quota of [this.#total, this.#quotaOf(id)]) {
       if (from !== undefined) quota.add(from, -1)

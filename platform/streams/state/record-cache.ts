@@ -1,5 +1,5 @@
 import { StreamsError } from '../api/errors.ts'
-import { NO_HEADERS, type CurrentRecord, type Header, type Origin } from '../api/record.ts'
+import { NO_HEADERS, type CurrentRecord, type Header, type RecordOrigin } from '../api/record.ts'
 import { countChange, mergePages, type ByteRange, type ByteStore, type Page } from './byte-store.ts'
 import { OrderedMap } from './ordered-map.ts'
 
@@ -23,7 +23,7 @@ class CacheEntry {
   timestampMs = 0
   headers: readonly Header[] = NO_HEADERS
   /** Set only if the cache keeps sources. */
-  source: Origin | null = null
+  source: RecordOrigin | null = null
   previous: CacheEntry = this
   next: CacheEntry = this
 
@@ -270,7 +270,7 @@ export class CachedStore implements ByteStore {
   }
 }
 
-function copySource({ topic, partition, offset, key, value }: Origin): Origin {
+function copySource({ topic, partition, offset, key, value }: RecordOrigin): RecordOrigin {
   return {
     topic,
     partition,

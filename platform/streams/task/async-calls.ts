@@ -10,7 +10,7 @@ import {
   setTimeout,
 } from '../../../src/real/system-timers.ts'
 import { StreamsError } from '../api/errors.ts'
-import { positionOf, type Origin, type StreamsRecord } from '../api/record.ts'
+import { positionOf, type RecordOrigin, type StreamsRecord } from '../api/record.ts'
 import type { AsyncCallSpec } from '../topology/topology-graph.ts'
 import { Fifo } from './fifo.ts'
 import { estimateBytes } from './value-size.ts'
@@ -28,7 +28,7 @@ const NEW_SAMPLE_WEIGHT = 0.1
 export interface AsyncCall {
   readonly operator: OperatorCalls
   readonly record: StreamsRecord<unknown, unknown>
-  readonly origin: Origin | null
+  readonly origin: RecordOrigin | null
   /** Null if the call need not wait for others. */
   readonly keyQueue: KeyQueue | null
   nextOfKey: AsyncCall | null
@@ -101,7 +101,7 @@ export class OperatorCalls {
     )
   }
 
-  add(record: AsyncCall['record'], origin: Origin | null, valueBytes: number): AsyncCall {
+  add(record: AsyncCall['record'], origin: RecordOrigin | null, valueBytes: number): AsyncCall {
     const keyQueue = this.#queueOf(record.key)
     const call: AsyncCall = {
       operator: this,

@@ -2,7 +2,7 @@ import { inspect } from 'node:util'
 import { TimeoutError } from '../../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
 import { RecordError, type ExceptionHandlerResult, type FailedRecord } from '../api/errors.ts'
-import type { Origin, StreamsRecord } from '../api/record.ts'
+import type { RecordOrigin, StreamsRecord } from '../api/record.ts'
 import { defaultDeadLetter, serializeDeadLetter } from './dead-letters.ts'
 import type { OutputRecord, TaskEnvironment } from './task-environment.ts'
 
@@ -35,7 +35,7 @@ export class FailureHandling {
     kind: HandlerKind,
     error: RecordError,
     record: StreamsRecord<unknown, unknown>,
-    origin: Origin | null,
+    origin: RecordOrigin | null,
   ): void {
     const handler = this.#environment[`${kind}ExceptionHandler`]
     const failed = {

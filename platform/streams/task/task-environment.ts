@@ -1,6 +1,6 @@
 import type { ExceptionHandlers, SkippedRecord } from '../api/errors.ts'
 import type { TimestampExtractor } from '../api/processor.ts'
-import type { Header, Origin, RecordMetadata } from '../api/record.ts'
+import type { Header, RecordOrigin, RecordMetadata } from '../api/record.ts'
 import type { RecordCache } from '../state/record-cache.ts'
 import type { AsyncScheduler } from './async-calls.ts'
 
@@ -27,7 +27,7 @@ export interface OutputRecord {
   /** The store whose changelog this record belongs to. Such a record must never be skipped. */
   readonly storeName: string | null
   /** The input record that led to this one. */
-  readonly origin: Origin | null
+  readonly origin: RecordOrigin | null
   /** Such a record must never be skipped either. */
   readonly isDeadLetter?: boolean
 }

@@ -1,5 +1,5 @@
 import { present } from '../../../src/base/assert.ts'
-import type { Origin, StreamsRecord } from '../api/record.ts'
+import type { RecordOrigin, StreamsRecord } from '../api/record.ts'
 import { HeapGuard } from '../state/heap-guard.ts'
 import { planStages, type StagePlan } from '../topology/stage-plan.ts'
 import type { ProcessorNode, SinkNode } from '../topology/topology-graph.ts'
@@ -26,7 +26,7 @@ interface QueuedRecord {
   readonly streamTimeMs: number
   readonly target: TaskNode
   readonly record: StreamsRecord<unknown, unknown>
-  readonly origin: Origin | null
+  readonly origin: RecordOrigin | null
   readonly call: AsyncCall | null
 }
 

@@ -2,25 +2,31 @@ import { SEEDED_KINDS } from '../../simulator/swarm/fault-kinds.ts'
 import { invariantLabel } from '../../simulator/invariants.ts'
 import { faultName } from '../../../failures/faults/index.ts'
 import type { EventProbe } from '../../simulator/probes/index.ts'
-import type { Verdict } from '../../simulator/run/run-result.ts'
+import type { SimulationVerdict } from '../../simulator/run/run-result.ts'
 import { swarmFlags, swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { CampaignResult } from './campaign.ts'
-import { coverageOf, type Coverage } from './coverage.ts'
+import { coverageOf, type CampaignCoverage } from './coverage.ts'
 import { groupFailures, type FailureGroup } from './failure-groups.ts'
 import { isFailure, type SeedOutcome } from './seed-outcome.ts'
 
 /** With at least this many seeds, an invariant that was never evaluated fails the campaign. */
 export const SEEDS_FOR_COVERAGE = 200
-const VERDICTS: readonly Verdict[] = ['pass', 'fail', 'stuck', 'unavailable', 'harness-error']
+const VERDICTS: readonly SimulationVerdict[] = [
+  'pass',
+  'fail',
+  'stuck',
+  'unavailable',
+  'harness-error',
+]
 const COMMANDS_SHOWN = 20
 
 export interface CampaignReport extends Swarm {
   readonly ending: CampaignResult['ending']
   readonly seeds: number
-  readonly verdicts: Readonly<Record<Verdict, number>>
+  readonly verdicts: Readonly<Record<SimulationVerdict, number>>
   readonly groups: readonly FailureGroup[]
   readonly failures: readonly ReportedFailure[]
-  readonly coverage: Coverage
+  readonly coverage: CampaignCoverage
   readonly wallMs: number
   /** Excludes seeds loaded by `--resume`. */
   readonly seedsPerMinute: number
@@ -83,7 +89,7 @@ export function reportLines(report: CampaignReport): readonly string[] {
   ]
 }
 
-function faultLines({ faults }: Coverage): readonly string[] {
+function faultLines({ faults }: CampaignCoverage): readonly string[] {
   const width = Math.max(...SEEDED_KINDS.map((kind) => faultName(kind).length))
   return [
     'Faults'.padEnd(width) + '   seeds   fired   no-op',
@@ -96,7 +102,7 @@ function faultLines({ faults }: Coverage): readonly string[] {
   ]
 }
 
-function probeLines({ probes, probesNeverHit }: Coverage): readonly string[] {
+function probeLines({ probes, probesNeverHit }: CampaignCoverage): readonly string[] {
   const all = Object.values(probes)
   const hit = all.filter((count) => count > 0).length
   return [
@@ -139,7 +145,9 @@ function reportedFailure(outcome: SeedOutcome, swarm: Swarm): ReportedFailure {
   return { seed, verdict, invariant, reason, atMs, replay: replayCommand(seed, swarm) }
 }
 
-function verdictCounts(outcomes: readonly SeedOutcome[]): Readonly<Record<Verdict, number>> {
+function verdictCounts(
+  outcomes: readonly SeedOutcome[],
+): Readonly<Record<SimulationVerdict, number>> {
   const counts = { pass: 0, fail: 0, stuck: 0, unavailable: 0, 'harness-error': 0 }
   for (const { verdict } of outcomes) counts[verdict] += 1
   return counts

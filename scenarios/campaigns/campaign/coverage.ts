@@ -13,7 +13,7 @@ export interface KindCoverage {
   readonly idle: number
 }
 
-export interface Coverage {
+export interface CampaignCoverage {
   readonly faults: readonly KindCoverage[]
   /** Hit counts of all known probes. */
   readonly probes: Readonly<Record<string, number>>
@@ -28,7 +28,7 @@ export interface Coverage {
 export function coverageOf(
   outcomes: readonly SeedOutcome[],
   known: readonly EventProbe[] = PROBES,
-): Coverage {
+): CampaignCoverage {
   const profiles = new Set(outcomes.flatMap(({ profile }) => profile ?? []))
   const probes = sum(outcomes.map((outcome) => outcome.probes))
   const evaluated = sum(outcomes.map((outcome) => outcome.evaluated))

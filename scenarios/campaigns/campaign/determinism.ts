@@ -56,7 +56,7 @@ export const VARIANTS: readonly Environment[] = [
 ]
 
 /** Two runs of one seed that were not the same. */
-export interface Difference {
+export interface RunDifference {
   readonly seed: number
   /** How the second run differed from the first. */
   readonly where: string
@@ -72,14 +72,14 @@ export interface DeterminismOptions {
   readonly runTask: (task: DeterminismTask, where: Environment) => Promise<readonly SeedTrace[]>
   /** Reports how many of `totalRuns` are done. */
   readonly onRuns: (count: number) => void
-  readonly onDifference: (difference: Difference) => void
+  readonly onDifference: (difference: RunDifference) => void
   readonly signal: AbortSignal
 }
 
 export interface DeterminismResult {
   readonly seeds: number
   readonly runs: number
-  readonly differences: readonly Difference[]
+  readonly differences: readonly RunDifference[]
 }
 
 /** One process with the runs it makes; each is compared with the first run of its seed. */
@@ -98,7 +98,7 @@ interface Batch {
 export async function checkDeterminism(options: DeterminismOptions): Promise<DeterminismResult> {
   const batches = batchesOf(options)
   const reference = new Map<number, string>()
-  const differences: Difference[] = []
+  const differences: RunDifference[] = []
   let runs = 0
   // The first round provides the reference hashes for the second.
   for (const round of [batches.first, batches.others]) {
@@ -165,10 +165,10 @@ async function differencesIn(
   batch: Batch,
   reference: Map<number, string>,
   options: DeterminismOptions,
-): Promise<readonly Difference[]> {
+): Promise<readonly RunDifference[]> {
   const { swarm } = options
   const { order, names, where } = batch
-  const found: Difference[] = []
+  const found: RunDifference[] = []
   let hashes: readonly SeedTrace[]
   try {
     hashes = await options.runTask({ swarm, seeds: order }, where)

@@ -5,7 +5,7 @@ const BAR_CHARS = 24
 const LINE_EVERY_MS = 10_000
 const BAR_EVERY_MS = 100
 
-export interface Progress {
+export interface CampaignProgress {
   show(done: number, note: string): void
   /** Prints a permanent line above the bar. */
   print(line: string): void
@@ -13,7 +13,11 @@ export interface Progress {
 }
 
 /** Shows a bar on a terminal and plain lines otherwise. Standard output is left for the result. */
-export function createProgress(total: number, unit: string, stream = process.stderr): Progress {
+export function createProgress(
+  total: number,
+  unit: string,
+  stream = process.stderr,
+): CampaignProgress {
   const bar = stream.isTTY ? createLogUpdate(stream) : null
   const fromMs = performance.now()
   let shownAtMs = bar === null ? fromMs : -Infinity

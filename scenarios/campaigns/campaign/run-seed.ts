@@ -4,7 +4,7 @@ import { encodeRow, type Trace } from '../../../src/sim/trace.ts'
 import { usesPromises } from '../../simulator/run/client-roles.ts'
 import { createKafkajs } from '../kafkajs/kafkajs-actor.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
-import { runPlan, runPlanAsync, type RunOptions } from '../../simulator/run/run-plan.ts'
+import { runPlan, runPlanAsync, type PlanRunOptions } from '../../simulator/run/run-plan.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
 import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
@@ -19,7 +19,7 @@ export interface SeedRequest {
 }
 
 /** Simulates a plan, asynchronously if its clients use promises. */
-export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
+export async function runAnyPlan(plan: Plan, options: PlanRunOptions = {}): Promise<RunResult> {
   if (!plan.workload.some(usesPromises)) return runPlan(plan, options)
   return runPlanAsync(plan, { createKafkajs, ...options })
 }

@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../../failures/faults/index.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
-import type { RunResult, Verdict } from '../../simulator/run/run-result.ts'
+import type { RunResult, SimulationVerdict } from '../../simulator/run/run-result.ts'
 
 /** How often faults of one kind took effect, and how often they did not apply. */
 export interface KindCount {
@@ -12,7 +12,7 @@ export interface KindCount {
 export interface SeedOutcome {
   readonly seed: number
   readonly profile: Profile | null
-  readonly verdict: Verdict
+  readonly verdict: SimulationVerdict
   readonly invariant: string | null
   /** Every violated invariant, if the run continued after the first. */
   readonly broken: readonly string[]
@@ -27,7 +27,7 @@ export interface SeedOutcome {
   readonly faults: Readonly<Partial<Record<FaultKind, KindCount>>>
 }
 
-const BAD: ReadonlySet<Verdict> = new Set(['fail', 'stuck', 'harness-error'])
+const BAD: ReadonlySet<SimulationVerdict> = new Set(['fail', 'stuck', 'harness-error'])
 
 /** `unavailable` is not a failure: the plan destroyed more than can be recovered. */
 export function isFailure({ verdict }: Pick<SeedOutcome, 'verdict'>): boolean {

@@ -1,4 +1,9 @@
-import { checkDeterminism, totalRuns, VARIANTS, type Difference } from '../campaign/determinism.ts'
+import {
+  checkDeterminism,
+  totalRuns,
+  VARIANTS,
+  type RunDifference,
+} from '../campaign/determinism.ts'
 import { runInProcess, otherNodes } from '../campaign/determinism-process.ts'
 import { plainSources } from '../campaign/plain-sources.ts'
 import { createProgress } from '../campaign/progress.ts'
@@ -59,7 +64,7 @@ export async function determinismCommand(
   return isGood
 }
 
-function differenceLines({ seed, where, explanation }: Difference): readonly string[] {
+function differenceLines({ seed, where, explanation }: RunDifference): readonly string[] {
   return [
     `seed ${seed}: ${where} differs from the first run`,
     ...explanation.map((line) => `  ${line}`),

@@ -3,7 +3,11 @@ import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import { isFailure } from '../campaign/seed-outcome.ts'
-import { parseSchedule, type Expectation, type Schedule } from '../../simulator/plan/plan-file.ts'
+import {
+  parseSchedule,
+  type ScheduleExpectation,
+  type ScheduleFile,
+} from '../../simulator/plan/plan-file.ts'
 import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
@@ -17,7 +21,7 @@ export async function planCommand(
   source: number | string,
   observer?: RunObserver,
 ): Promise<boolean> {
-  const { plan, expect }: { readonly plan: Plan; readonly expect?: Expectation } =
+  const { plan, expect }: { readonly plan: Plan; readonly expect?: ScheduleExpectation } =
     typeof source === 'number' ? { plan: planOfSeed(source, options) } : readSchedule(source)
   if (options.shrink !== undefined) return shrinkCommand(options, plan, observer)
   if (options.json === true) {
@@ -36,11 +40,14 @@ export async function planCommand(
   return !isFailure(result)
 }
 
-function isAsExpected(expect: Expectation, { verdict, invariant }: Expectation): boolean {
+function isAsExpected(
+  expect: ScheduleExpectation,
+  { verdict, invariant }: ScheduleExpectation,
+): boolean {
   return expect.verdict === verdict && expect.invariant === invariant
 }
 
-function readSchedule(file: string): Schedule {
+function readSchedule(file: string): ScheduleFile {
   let text: string
   try {
     text = readFileSync(file, 'utf8')

@@ -3,7 +3,7 @@ import { faultName } from '../../../failures/faults/index.ts'
 import { encodeRow, type Trace, type TraceRow } from '../../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
-import type { Expectation } from '../../simulator/plan/plan-file.ts'
+import type { ScheduleExpectation } from '../../simulator/plan/plan-file.ts'
 import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import type { FiredFault, RunResult } from '../../simulator/run/run-result.ts'
 import { sequenceDiagram, type TimedEvent } from '../../simulator/replay/sequence-diagram.ts'
@@ -60,7 +60,7 @@ export async function runWithReport(
 }
 
 /** Returns text such as `pass` or `fail (R14)`. */
-export function verdictOf({ verdict, invariant }: Expectation): string {
+export function verdictOf({ verdict, invariant }: ScheduleExpectation): string {
   return invariant === null ? verdict : `${verdict} (${invariantCode(invariant)})`
 }
 

@@ -1,5 +1,5 @@
 import { entriesOf, eventsOf, type Evidence } from './evidence.ts'
-import { shows, type Expectation } from './expectation.ts'
+import { shows, type ScenarioExpectation } from './expectation.ts'
 
 /** The number of distinct lines that reached the sink. */
 export function countSinkLines(
@@ -11,7 +11,7 @@ export function countSinkLines(
 }
 
 /** Guards against a Connect scenario that passes because nothing was copied. */
-export function copiesLines(minimum: number): Expectation {
+export function copiesLines(minimum: number): ScenarioExpectation {
   return shows(`at least ${minimum} lines reach the sink`, (evidence) => {
     const count = countSinkLines(evidence)
     return { isMet: count >= minimum, detail: `${count}` }
@@ -23,7 +23,7 @@ export function shutdownTimes(evidence: Evidence): readonly number[] {
   return eventsOf(evidence, 'workload.worker-left').map(({ atMs }) => atMs)
 }
 
-export function shutsDownCleanly(minimum: number): Expectation {
+export function shutsDownCleanly(minimum: number): ScenarioExpectation {
   return shows(`workers shut down cleanly at least ${minimum} times`, (evidence) => {
     const { length } = shutdownTimes(evidence)
     return { isMet: length >= minimum, detail: `${length}` }

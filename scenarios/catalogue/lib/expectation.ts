@@ -13,7 +13,7 @@ import {
   type ObservedEvent,
 } from './evidence.ts'
 
-export interface Judgement {
+export interface ExpectationJudgement {
   /** Null if the expectation cannot be checked in this mode. */
   readonly isMet: boolean | null
   /** The observed value. */
@@ -21,20 +21,20 @@ export interface Judgement {
 }
 
 /** An outcome that a run must produce, which proves that its faults had the intended effect. */
-export interface Expectation {
+export interface ScenarioExpectation {
   /** Also identifies it in JSON output, so a renamed one needs a row in released-names.ts. */
   readonly name: string
-  judge(evidence: Evidence): Judgement
+  judge(evidence: Evidence): ExpectationJudgement
 }
 
 /** `firstMs` returns the first time at or after `fromMs` when the condition held, or null. */
-export interface Condition {
+export interface ExpectedCondition {
   readonly description: string
   firstMs(evidence: Evidence, fromMs: number): number | null
 }
 
 /** Expects a probe from scenarios/simulator/probes to be hit. Apache Kafka emits no events, so it is exempt. */
-export function sometimes(probe: string): Expectation {
+export function sometimes(probe: string): ScenarioExpectation {
   return {
     name: `sometimes ${probe}`,
     judge: ({ mode, probes }) => {
@@ -60,9 +60,9 @@ export interface WithinOptions {
 /** Expects the condition to hold within `limit` of the first fault, or of `options.after`. */
 export function within(
   limit: Duration,
-  condition: Condition,
+  condition: ExpectedCondition,
   options: WithinOptions = {},
-): Expectation {
+): ScenarioExpectation {
   const limitMs = parseDurationMs(limit)
   return {
     name: `within ${limit}: ${condition.description}`,
@@ -85,15 +85,15 @@ export function within(
   }
 }
 
-type Judge = (evidence: Evidence) => Judgement & { readonly isMet: boolean }
+type Judge = (evidence: Evidence) => ExpectationJudgement & { readonly isMet: boolean }
 
 /** A custom expectation about the evidence of a run. */
-export function shows(name: string, judge: Judge): Expectation {
+export function shows(name: string, judge: Judge): ScenarioExpectation {
   return { name, judge }
 }
 
 /** Like `shows`, for an expectation that only some modes can check. */
-export function showsIn(modes: readonly Mode[], name: string, judge: Judge): Expectation {
+export function showsIn(modes: readonly Mode[], name: string, judge: Judge): ScenarioExpectation {
   const unchecked = { isMet: null, detail: 'not checked in this mode' }
   return {
     name,
@@ -102,7 +102,10 @@ export function showsIn(modes: readonly Mode[], name: string, judge: Judge): Exp
 }
 
 /** Expects at least one completed send that matches. */
-export function showsSend(name: string, matches: (send: CompletedSend) => boolean): Expectation {
+export function showsSend(
+  name: string,
+  matches: (send: CompletedSend) => boolean,
+): ScenarioExpectation {
   return shows(name, (evidence) => {
     const count = entriesOf(evidence, 'send').filter(matches).length
     return { isMet: count > 0, detail: `${count} sends` }
@@ -110,7 +113,7 @@ export function showsSend(name: string, matches: (send: CompletedSend) => boolea
 }
 
 /** The partition has a leader in a higher epoch. */
-export function leaderChange(topic: string, partition: number): Condition {
+export function leaderChange(topic: string, partition: number): ExpectedCondition {
   return {
     description: `${topic}-${partition} has a new leader`,
     firstMs: ({ events }, fromMs) => {
@@ -132,7 +135,7 @@ export function leaderChange(topic: string, partition: number): Condition {
   }
 }
 
-export function isrSize(topic: string, partition: number, size: number): Condition {
+export function isrSize(topic: string, partition: number, size: number): ExpectedCondition {
   return {
     description: `the ISR of ${topic}-${partition} has ${size}`,
     firstMs: ({ events }, fromMs) => {
@@ -147,7 +150,7 @@ export function isrSize(topic: string, partition: number, size: number): Conditi
 }
 
 /** A send to the partition is acknowledged with acks=all. */
-export function ackedBy(topic: string, partition: number): Condition {
+export function ackedBy(topic: string, partition: number): ExpectedCondition {
   return {
     description: `${topic}-${partition} acknowledges acks=all`,
     firstMs: (evidence, fromMs) =>
@@ -166,12 +169,13 @@ function isAbout({ event: { fields } }: ObservedEvent, topic: string, partition:
 }
 
 /** Expects data loss, for scenarios that demonstrate an unsafe configuration. */
-export function losesAcked(acks?: -1 | 0 | 1): Expectation {
+export function losesAcked(acks?: -1 | 0 | 1): ScenarioExpectation {
   return shows('acknowledged records are lost', (evidence) => judgeLoss(evidence, 'some', acks))
 }
 
-export const LOSES_NOTHING: Expectation = shows('no acknowledged record is lost', (evidence) =>
-  judgeLoss(evidence, 'none'),
+export const LOSES_NOTHING: ScenarioExpectation = shows(
+  'no acknowledged record is lost',
+  (evidence) => judgeLoss(evidence, 'none'),
 )
 
 /** A run without a complete final read shows neither a loss nor its absence. */
@@ -179,7 +183,7 @@ export function judgeLoss(
   evidence: Evidence,
   expected: 'some' | 'none',
   acks?: -1 | 0 | 1,
-): Judgement & { readonly isMet: boolean } {
+): ExpectationJudgement & { readonly isMet: boolean } {
   const lost = lostValues(evidence, acks)
   if (lost === null)
     return { isMet: false, detail: 'unknown, because the final read did not finish' }
@@ -189,7 +193,7 @@ export function judgeLoss(
 }
 
 /** Every send is acknowledged, possibly after retries. */
-export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
+export const NO_SEND_FAILS: ScenarioExpectation = shows('no send fails', (evidence) => {
   const failed = entriesOf(evidence, 'send').filter(({ kind }) => kind !== 'ok')
   const [first] = failed
   const cause = first === undefined ? '' : `, the first with ${first.operation.error ?? first.kind}`
@@ -199,7 +203,7 @@ export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
 /**
  * Limits the latency of sends that start between the first fault and the end of the chaos phase.
  */
-export function acksWithin(limitMs: number): Expectation {
+export function acksWithin(limitMs: number): ScenarioExpectation {
   // A busy real machine can stall for longer than the limit.
   return showsIn(['sim'], `every ack within ${limitMs} ms`, (evidence) => {
     const span = { ...chaosSpan(evidence), fromMs: firstFaultMs(evidence) ?? 0 }
@@ -208,10 +212,13 @@ export function acksWithin(limitMs: number): Expectation {
   })
 }
 
-export const NO_DUPLICATES: Expectation = shows('every value is in the log once', (evidence) => {
-  const repeated = repeatedValues(evidence)
-  return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
-})
+export const NO_DUPLICATES: ScenarioExpectation = shows(
+  'every value is in the log once',
+  (evidence) => {
+    const repeated = repeatedValues(evidence)
+    return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
+  },
+)
 
 /** Values that are in the log more than once. */
 export function repeatedValues(evidence: Evidence): readonly string[] {

@@ -8,7 +8,7 @@ import {
   type EntryOf,
   type Evidence,
 } from './evidence.ts'
-import { listOf, shows, type Expectation } from './expectation.ts'
+import { listOf, shows, type ScenarioExpectation } from './expectation.ts'
 
 /** The topic that the consumer groups read. */
 const TOPIC = 't'
@@ -63,7 +63,7 @@ export function neverProcessed(evidence: Evidence, name: string): readonly strin
   })
 }
 
-export function processesAll(name: string): Expectation {
+export function processesAll(name: string): ScenarioExpectation {
   return shows(`${name} processes every record`, (evidence) => {
     const missing = neverProcessed(evidence, name)
     return { isMet: missing.length === 0, detail: `never processed: ${listOf(missing)}` }
@@ -74,7 +74,7 @@ export function processesAll(name: string): Expectation {
 const IN_FLIGHT_MS = 2000
 
 /** Expects a kafkajs group to consume the acknowledged records. */
-export function consumesAcked(name: string): Expectation {
+export function consumesAcked(name: string): ScenarioExpectation {
   return shows(`${name} gets what was acknowledged`, (evidence) => {
     const processed = processedBy(evidence, name)
     const untilMs = chaosSpan(evidence).untilMs - IN_FLIGHT_MS

@@ -1,5 +1,5 @@
 import { chaosSpan, during, inSpan, type Evidence, type Span } from './evidence.ts'
-import { shows, type Expectation } from './expectation.ts'
+import { shows, type ScenarioExpectation } from './expectation.ts'
 
 /** The state of a partition as reported by one event. */
 export interface PartitionMoment {
@@ -35,7 +35,7 @@ export function momentsOf({ events }: Evidence, topic: string): readonly Partiti
 }
 
 /** Expects ISR reports in the chaos phase, none of which has fewer than `minimum` replicas. */
-export function keepsIsr(name: string, topic: string, minimum: number): Expectation {
+export function keepsIsr(name: string, topic: string, minimum: number): ScenarioExpectation {
   return shows(name, (evidence) => {
     const moments = momentsOf(during(evidence, chaosSpan(evidence)), topic)
     if (moments.length === 0) return { isMet: false, detail: 'no ISR was reported' }

@@ -1,5 +1,5 @@
 import Table from 'cli-table3'
-import type { TestCase } from '../../chaos/report-junit.ts'
+import type { JUnitTestCase } from '../../chaos/report-junit.ts'
 import { invariantCode, withInvariantCodes } from '../../simulator/invariants.ts'
 import { faultName } from '../../../failures/faults/index.ts'
 import { colors } from '../../../src/real/colors.ts'
@@ -22,7 +22,7 @@ export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broke
   readonly summary: string
   readonly json: string
   readonly text: string
-  readonly testCase: TestCase
+  readonly testCase: JUnitTestCase
   /** The files that `--out` writes beside verdict.json, by name. */
   files(): Readonly<Record<string, string>>
 }

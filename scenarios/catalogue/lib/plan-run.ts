@@ -20,7 +20,7 @@ import type { ProcessBackend } from '../real/process-backend.ts'
 import { runOnProcesses } from '../real/run-on-processes.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
-import type { Outcome } from '../../../dashboard/model/index.ts'
+import type { RecordedOutcome } from '../../../dashboard/model/index.ts'
 import { describeCheck } from '../../../dashboard/frames/describe-check.ts'
 import { displayName, failureLabel } from './display-names.ts'
 import { chaosBeginMs, type Evidence, type Mode, type ObservedEvent } from './evidence.ts'
@@ -136,7 +136,11 @@ function uncheckedWarning(
 }
 
 /** The verdict and the explanation for the replay. An unmet expectation is shown at the end. */
-function outcomeOf({ simulate }: PlanScenario, report: PlanReport, { atMs }: RunResult): Outcome {
+function outcomeOf(
+  { simulate }: PlanScenario,
+  report: PlanReport,
+  { atMs }: RunResult,
+): RecordedOutcome {
   const { mode, verdict, broken, reason, lesson, expectations, skipped, warning } = report
   const isSweep = mode === 'sim' && simulate !== null
   const sweep = isSweep ? ' The scenario runs its plan many times, and this is the last run.' : ''

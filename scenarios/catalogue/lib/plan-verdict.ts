@@ -1,10 +1,10 @@
 import type { Invariant } from '../../simulator/invariants.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
 import type { Mode } from './evidence.ts'
-import type { Judgement } from './expectation.ts'
+import type { ExpectationJudgement } from './expectation.ts'
 import type { PlanScenario } from './scenario.ts'
 
-export interface JudgedExpectation extends Judgement {
+export interface JudgedExpectation extends ExpectationJudgement {
   readonly name: string
 }
 

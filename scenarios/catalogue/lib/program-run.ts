@@ -12,12 +12,12 @@ import { toTestCase } from '../../chaos/report-junit.ts'
 import type { ControlResult } from './negative-controls.ts'
 import { verdictLine, type SeedResult } from './plan-report-text.ts'
 import type { RunChoice } from './plan-run.ts'
-import type { Listing, Program } from './scenario.ts'
+import type { Listing, ProgramScenario } from './scenario.ts'
 
 /** `onLine` receives each line of the timeline as it happens. */
 export async function runProgram(
   { name, lesson }: Listing,
-  program: Program,
+  program: ProgramScenario,
   choice: RunChoice,
   onLine: (line: string) => void,
 ): Promise<SeedResult> {
@@ -71,7 +71,7 @@ export async function runProgram(
 
 export async function runProgramControls(
   { name }: Listing,
-  program: Program,
+  program: ProgramScenario,
   choice: RunChoice,
 ): Promise<readonly ControlResult[]> {
   if (program.default.negativeControls === undefined) return []

@@ -19,7 +19,7 @@ export interface RunFlags {
 }
 
 /** The validated options. */
-export interface RunOptions extends Omit<RunFlags, 'seed' | 'seeds' | 'records'> {
+export interface CatalogueRunOptions extends Omit<RunFlags, 'seed' | 'seeds' | 'records'> {
   readonly mode: Mode
   /** An inclusive range. */
   readonly seeds: { readonly first: number; readonly last: number }
@@ -33,7 +33,7 @@ const MAX_RECORDS = 100_000_000
 const RANGE = /^(\d+)\.\.(\d+)$/
 
 /** Throws `ConfigError` for an invalid value or combination of flags. */
-export function runOptions(scenario: CatalogueEntry, flags: RunFlags): RunOptions {
+export function runOptions(scenario: CatalogueEntry, flags: RunFlags): CatalogueRunOptions {
   const mode = modeOf(scenario, flags)
   const range = flags.seeds === undefined ? null : rangeOf(flags.seeds)
   const seed = flags.seed === undefined ? 1 : seedOf(flags.seed)

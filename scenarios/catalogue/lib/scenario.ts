@@ -35,7 +35,7 @@ import { assert } from '../../../src/base/assert.ts'
 import type { RunReport, Scenario } from '../../chaos/index.ts'
 import { parseDurationMs, type Duration } from '../../../src/base/duration.ts'
 import { MODES, type Evidence, type Mode, type ObservedEvent } from './evidence.ts'
-import type { Expectation } from './expectation.ts'
+import type { ScenarioExpectation } from './expectation.ts'
 import { c3, topic } from './plan-builders.ts'
 
 export const SECTIONS = {
@@ -49,7 +49,7 @@ export const SECTIONS = {
   H: 'Security and quotas',
 } as const
 
-export type Section = keyof typeof SECTIONS
+export type CatalogueSection = keyof typeof SECTIONS
 
 /** A metric in the report, such as the number of rejected sends. */
 export interface Figure {
@@ -83,13 +83,13 @@ export interface NegativeControl {
   /** Names of invariants, expectations or checks, at least one of which must fail. */
   readonly mustFail?: readonly string[]
   /** Expectations that must all be met by the defective variant. */
-  readonly mustShow?: readonly Expectation[]
+  readonly mustShow?: readonly ScenarioExpectation[]
 }
 
 /** A scenario in the list. */
 export interface Listing {
   readonly name: string
-  readonly section: Section
+  readonly section: CatalogueSection
   /** The sort order within the section. */
   readonly number: number
   /** One line for the list. */
@@ -117,7 +117,7 @@ export interface PlanScenarioDefinition extends Omit<Listing, 'name' | 'modes' |
   readonly healLimit?: Duration
   readonly profile?: Profile
   readonly plan?: (seed: number) => Plan
-  readonly expect: readonly Expectation[]
+  readonly expect: readonly ScenarioExpectation[]
   readonly invariants: readonly Invariant[]
   readonly figures?: readonly Figure[]
   /** The partition that the timeline follows. Default: partition 0 of the first topic. */
@@ -135,7 +135,7 @@ export type Simulate = (
 
 export interface PlanScenario extends Listing {
   plan(seed: number): Plan
-  readonly expect: readonly Expectation[]
+  readonly expect: readonly ScenarioExpectation[]
   readonly invariants: readonly Invariant[]
   readonly figures: readonly Figure[]
   readonly watch: { readonly topic: string; readonly partition: number }
@@ -143,20 +143,20 @@ export interface PlanScenario extends Listing {
   /** Replaces the standard runner in `sim` mode. */
   readonly simulate: Simulate | null
   /** Replaces the plan for a single run in `real` mode. */
-  readonly program?: () => Promise<Program>
+  readonly program?: () => Promise<ProgramScenario>
   /** Replaces the plan in `real` mode with `--records`. */
-  readonly bulkProgram?: (records: number) => Promise<Program>
+  readonly bulkProgram?: (records: number) => Promise<ProgramScenario>
 }
 
 /** A scenario without a plan. */
 export interface ProgramEntry extends Listing {
-  readonly program: () => Promise<Program>
+  readonly program: () => Promise<ProgramScenario>
 }
 
 export type CatalogueEntry = PlanScenario | ProgramEntry
 
 /** A module that exports the result of `defineScenario`. */
-export interface Program {
+export interface ProgramScenario {
   readonly default: Scenario
   /** Returns the results for the JSON output, if they have other names there. */
   readonly toJson?: (run: RunReport) => ProgramJson

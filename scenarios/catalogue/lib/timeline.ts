@@ -4,7 +4,7 @@ import type { FiredFault } from '../../simulator/run/run-result.ts'
 import { chaosBeginMs, entriesOf, type Evidence } from './evidence.ts'
 
 /** The state of the partition that the timeline follows. */
-export interface PartitionState {
+export interface TimelinePartition {
   readonly leader: number
   readonly epoch: number
   readonly isr: readonly number[]
@@ -16,7 +16,7 @@ export interface TimelineRow {
   readonly atMs: number
   readonly text: string
   /** Null until the first event about the partition. */
-  readonly state: PartitionState | null
+  readonly state: TimelinePartition | null
   /** Priority when the timeline is shortened: 0 is essential, and 2 is dropped first. */
   readonly weight: 0 | 1 | 2
 }
@@ -31,10 +31,10 @@ interface Moment {
   readonly text: string | null
   readonly weight: 0 | 1 | 2
   /** Applied to the partition state before the row is created. */
-  readonly change?: Partial<PartitionState>
+  readonly change?: Partial<TimelinePartition>
 }
 
-const UNKNOWN: PartitionState = { leader: -1, epoch: -1, isr: [], highWatermark: -1 }
+const UNKNOWN: TimelinePartition = { leader: -1, epoch: -1, isr: [], highWatermark: -1 }
 
 /** Lists faults and notable events in time order, each with the state of the partition. */
 export function timelineOf(evidence: Evidence, watched: Watched): readonly TimelineRow[] {

@@ -1,5 +1,5 @@
 import { entriesOf, finalPolls, valuesOf, type Evidence } from './evidence.ts'
-import { listOf, shows, type Expectation } from './expectation.ts'
+import { listOf, shows, type ScenarioExpectation } from './expectation.ts'
 
 /** The outcomes of EndTxn requests, as the clients saw them. */
 export interface TransactionCounts {
@@ -24,7 +24,7 @@ export function transactionCounts(evidence: Evidence, client?: string): Transact
 const REAL_SHARE = 0.1
 
 /** Expects a minimum number of commits from one client, or from all clients together. */
-export function commitsAtLeast(minimum: number, client?: string): Expectation {
+export function commitsAtLeast(minimum: number, client?: string): ScenarioExpectation {
   const ofClient = client === undefined ? '' : ` of ${client}`
   return shows(`at least ${minimum} transactions${ofClient} are committed`, (evidence) => {
     const { committed, aborted, failed } = transactionCounts(evidence, client)
@@ -40,7 +40,7 @@ export function committedValues(evidence: Evidence, topic: string): readonly str
 }
 
 /** Every record of `from` is in `into` exactly once. */
-export function copiedExactlyOnce(from: string, into: string): Expectation {
+export function copiedExactlyOnce(from: string, into: string): ScenarioExpectation {
   return shows(`each committed record of ${from} is in ${into} once`, (evidence) => {
     const sends = entriesOf(evidence, 'send', 'invoke').map(({ operation }) => operation)
     const copyOf = new Map(sends.map((send) => [send.value, send.copyOf]))

@@ -6,7 +6,7 @@ import type { NodeEvent } from '../../../src/ports/events.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import { checkHistory } from '../../simulator/checks/index.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
-import { History } from '../../simulator/history/history.ts'
+import { OperationHistory } from '../../simulator/history/history.ts'
 import { budgetOf, type FaultBudget } from '../../simulator/plan/fault-budget.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import type { WorkloadPlan } from '../../simulator/plan/workload-plan.ts'
@@ -15,7 +15,7 @@ import { isCopier, isSource } from '../../simulator/run/client-roles.ts'
 import { FaultSchedule } from '../../simulator/run/fault-schedule.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
 import { problemOf, type Problem } from '../../simulator/run/problem.ts'
-import type { RunResult, Verdict } from '../../simulator/run/run-result.ts'
+import type { RunResult, SimulationVerdict } from '../../simulator/run/run-result.ts'
 import type { Actor } from '../../simulator/run/backend.ts'
 import { createActors, type CreateActorsContext } from '../../simulator/workload/create-actors.ts'
 import { FinalReader, finalReadersOf } from '../../simulator/workload/consumer/final-reader.ts'
@@ -57,7 +57,7 @@ class ProcessRun {
   readonly #backend: ProcessBackend
   readonly #options: ProcessRunOptions
   readonly #budget: FaultBudget
-  readonly #history: History
+  readonly #history: OperationHistory
   readonly #schedule: FaultSchedule
   readonly #context: CreateActorsContext
   readonly #actors: { readonly plan: WorkloadPlan; readonly actor: Actor }[] = []
@@ -76,7 +76,7 @@ class ProcessRun {
     this.#options = options
     this.#budget = budgetOf(plan)
     this.#beganMs = backend.nowMs()
-    this.#history = new History(() => backend.nowMs())
+    this.#history = new OperationHistory(() => backend.nowMs())
     this.#schedule = new FaultSchedule({
       after: (delayMs, fn) => {
         this.#timers.add(setTimeout(fn, delayMs))
@@ -257,7 +257,7 @@ class ProcessRun {
   }
 
   #result(
-    verdict: Verdict,
+    verdict: SimulationVerdict,
     invariant: string | null,
     reason: string | null,
     outcomes: readonly CheckOutcome[],

@@ -1,8 +1,8 @@
 import type { FigureRow, RunReport } from '../../chaos/index.ts'
-import type { Program, ProgramJson } from '../lib/scenario.ts'
+import type { ProgramScenario, ProgramJson } from '../lib/scenario.ts'
 import scenario from './failover.scenario.ts'
 
-export const failoverProgram: Program = { default: scenario, toJson }
+export const failoverProgram: ProgramScenario = { default: scenario, toJson }
 
 /** The names that the checks have in JSON output and in `verdict:` lines. */
 const RELEASED_CHECK_NAMES: Readonly<Record<string, string>> = {

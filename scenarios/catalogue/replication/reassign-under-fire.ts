@@ -1,4 +1,4 @@
-import { shows, within, type Condition } from '../lib/expectation.ts'
+import { shows, within, type ExpectedCondition } from '../lib/expectation.ts'
 import { keepsIsr, momentsOf } from '../lib/partition-events.ts'
 import { at, cluster, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -43,7 +43,7 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
 })
 
 /** The ISR of every partition consists of exactly these brokers. */
-function movedTo(name: string, brokers: readonly number[]): Condition {
+function movedTo(name: string, brokers: readonly number[]): ExpectedCondition {
   return {
     description: `${name} is on brokers ${brokers.join(' ')}`,
     firstMs: (evidence, fromMs) => {

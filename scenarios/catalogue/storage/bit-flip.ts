@@ -1,15 +1,18 @@
 import { countFetchErrors, entriesOf, finalValues } from '../lib/evidence.ts'
-import { LOSES_NOTHING, shows, sometimes, type Expectation } from '../lib/expectation.ts'
+import { LOSES_NOTHING, shows, sometimes, type ScenarioExpectation } from '../lib/expectation.ts'
 import { at, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** A consumer that reads the leader's corrupt segment must detect it and decode nothing. */
-const READER_REJECTS: Expectation = shows('a consumer rejects corrupt batches', (evidence) => {
-  const rejected = countFetchErrors(evidence, 'CORRUPT_MESSAGE')
-  return { isMet: rejected > 0, detail: `${rejected} times` }
-})
+const READER_REJECTS: ScenarioExpectation = shows(
+  'a consumer rejects corrupt batches',
+  (evidence) => {
+    const rejected = countFetchErrors(evidence, 'CORRUPT_MESSAGE')
+    return { isMet: rejected > 0, detail: `${rejected} times` }
+  },
+)
 
-const ONLY_WHAT_WAS_SENT: Expectation = shows('no corrupt value is read', (evidence) => {
+const ONLY_WHAT_WAS_SENT: ScenarioExpectation = shows('no corrupt value is read', (evidence) => {
   const sent = new Set(
     entriesOf(evidence, 'send', 'invoke').map(({ operation }) => operation.value),
   )

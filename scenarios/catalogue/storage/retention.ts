@@ -1,5 +1,5 @@
 import { entriesOf, type Evidence } from '../lib/evidence.ts'
-import { shows, sometimes, type Expectation } from '../lib/expectation.ts'
+import { shows, sometimes, type ScenarioExpectation } from '../lib/expectation.ts'
 import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -68,7 +68,7 @@ export const retention = scenario('retention', {
 })
 
 /** The consumer gets OFFSET_OUT_OF_RANGE and resumes at the new log start offset. */
-function fallsOutOfRange(config: string, reader: string, topicName: string): Expectation {
+function fallsOutOfRange(config: string, reader: string, topicName: string): ScenarioExpectation {
   return shows(`${config} causes OFFSET_OUT_OF_RANGE`, (evidence) => {
     const rejected = entriesOf(evidence, 'poll', 'fail').filter(
       ({ process, operation }) =>

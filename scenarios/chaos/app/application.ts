@@ -7,7 +7,7 @@ import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import { inputOf } from '../scenario-fields.ts'
 import type { RunContext, Scenario } from '../scenario.ts'
-import type { Conclusion, Judgement } from '../verdict/judge.ts'
+import type { Conclusion, RunJudgement } from '../verdict/judge.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import { foldOutput } from './fold-output.ts'
@@ -51,7 +51,7 @@ export interface Application {
   /** The end of the output of this process, or of the last to fail, as a paragraph. */
   describeOutput(name?: string): readonly string[]
   /** Adds what only the application knows, such as the setting that caused a violation. */
-  explain?(judgement: Judgement): Conclusion
+  explain?(judgement: RunJudgement): Conclusion
   /** The process groups that it runs in, if they are its own. */
   listProcesses?(): readonly number[]
   listPorts?(): readonly number[]

@@ -7,7 +7,7 @@ import {
 } from '../../../fixture/internal.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import type { ClusterOptions } from '../scenario.ts'
-import type { Configs, ProjectState, ProjectTopic } from './project-state.ts'
+import type { ProjectConfigs, ProjectState, ProjectTopic } from './project-state.ts'
 
 /** Fields of a `Scenario`. */
 export interface ComposeSettings {
@@ -157,7 +157,7 @@ class Adoption {
       : "so that brokers can fail over (the verdict does not cover the project's own durability)"
   }
 
-  #select(configs: Configs, keepsReplication: boolean): Record<string, string> {
+  #select(configs: ProjectConfigs, keepsReplication: boolean): Record<string, string> {
     const taken: Record<string, string> = {}
 
     for (const [name, value] of Object.entries(configs)) {
@@ -176,7 +176,7 @@ class Adoption {
   }
 
   /** Compaction would hide duplicates. The topic still rejects a record without a key. */
-  #delayCompaction(policy: string | undefined, prefix: string): Configs {
+  #delayCompaction(policy: string | undefined, prefix: string): ProjectConfigs {
     if (policy?.includes('compact') !== true) return {}
 
     this.#omit(KEEPS_RECORDS, 'compaction during the run')

@@ -1,14 +1,14 @@
 // The contract with cli/compose/describe-process.ts, which has the tools that init services call.
 import type { ReleaseName } from '../../../fixture/internal.ts'
 
-export type Configs = Readonly<Record<string, string>>
+export type ProjectConfigs = Readonly<Record<string, string>>
 
 export interface ProjectTopic {
   readonly name: string
   readonly partitions: number
   readonly replicationFactor: number
   /** Only the topic's own overrides. */
-  readonly configs: Configs
+  readonly configs: ProjectConfigs
 }
 
 /** What a Compose project has once its init services have run. */
@@ -17,7 +17,7 @@ export interface ProjectState {
   /** The oldest release of any broker. */
   readonly release: ReleaseName
   /** The static and dynamic configs of the first broker, without secrets. */
-  readonly properties: Configs
+  readonly properties: ProjectConfigs
   /** Sorted by name. */
   readonly topics: readonly ProjectTopic[]
   readonly hasRegistry: boolean

@@ -16,7 +16,7 @@ import {
 import { DEFAULT_MS, durationMs } from '../faults/firing.ts'
 import { hasFired } from '../history/fault-record.ts'
 import type { Violation } from '../report.ts'
-import type { Conclusion, Judgement } from '../verdict/judge.ts'
+import type { Conclusion, RunJudgement } from '../verdict/judge.ts'
 import { REMEDIES } from '../verdict/remedies.ts'
 import { shortenBackoffs } from './retry-timers.ts'
 import type { ScratchPipeline } from './scratch-pipeline.ts'
@@ -151,7 +151,7 @@ export class ConnectorApp implements Application {
     return trace === '' ? [] : [`The last failure was:\n${trace.replaceAll(/^/gm, '  ')}`]
   }
 
-  explain({ conclusion, tallies }: Judgement): Conclusion {
+  explain({ conclusion, tallies }: RunJudgement): Conclusion {
     if (conclusion.verdict === 'error') {
       const hints =
         this.#lastFailure && this.#scratch?.isShaped === true

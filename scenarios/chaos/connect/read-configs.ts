@@ -23,7 +23,7 @@ const DEFAULT_PROVIDERS = {
 }
 const REFERENCE = /\$\{([\w.-]+):[^}]*\}/
 
-export interface Configs {
+export interface ConnectorFiles {
   /** Each has a name, and no config provider references. */
   readonly configs: readonly Settings[]
   readonly worker: Settings
@@ -39,7 +39,7 @@ export async function readConfigs(
   connectors: readonly (ConnectorSettings | string)[],
   workerFile: string | undefined,
   properties: ConnectorSettings = {},
-): Promise<Configs> {
+): Promise<ConnectorFiles> {
   const isList: boolean = Array.isArray(connectors)
   if (!isList) {
     throw new ConfigError('"connectors" must be a list of connector configs or paths')

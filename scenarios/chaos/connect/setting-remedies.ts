@@ -1,7 +1,7 @@
 // Names the settings that explain a violation. The user of a bundled connector cannot change its code.
 import { splitList } from '../../../src/base/split-list.ts'
 import { isTrue, transformsOf, type Settings } from './systems/settings.ts'
-import type { Change } from './systems/tables/change-log.ts'
+import type { LoggedChange } from './systems/tables/change-log.ts'
 
 // These match the messages of PostgreSQL, MySQL and SQLite.
 const DUPLICATE_KEY =
@@ -50,7 +50,7 @@ export function remediesForFailure(
 export function remediesForLoss(
   settings: Settings,
   isStage: boolean,
-  change?: Change,
+  change?: LoggedChange,
 ): readonly string[] {
   const has = (name: string, ...values: readonly string[]): boolean =>
     values.includes(settings[name]?.toLowerCase() ?? '')
@@ -112,7 +112,7 @@ function retryAdvice(settings: Settings): Advice {
   return /searchSink|HttpSink/i.test(className) && `${start} Raise max.retries or retry.backoff.ms.`
 }
 
-function keyAdvice(settings: Settings, { row: { flow }, operation }: Change): Advice {
+function keyAdvice(settings: Settings, { row: { flow }, operation }: LoggedChange): Advice {
   const destination = flow.destinations.find(({ table }) => table.sink.name === settings['name'])
   if (destination === undefined) {
     const isUnordered =
@@ -135,7 +135,7 @@ function keyAdvice(settings: Settings, { row: { flow }, operation }: Change): Ad
 }
 
 /** Applies if a sink that deletes gets no record that it takes for a delete. */
-function deleteAdvice(settings: Settings, { row: { flow } }: Change): readonly Advice[] {
+function deleteAdvice(settings: Settings, { row: { flow } }: LoggedChange): readonly Advice[] {
   const isDropped = flow.destinations.some(
     ({ trace }) => trace.deletes.tombstones === 0 && !trace.isEnvelope,
   )

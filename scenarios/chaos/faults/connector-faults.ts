@@ -7,7 +7,7 @@ import type { DependencyFault, FaultGenerator, FaultTiming, ScheduledFault } fro
 import { CONNECTOR_KINDS, type FaultKind, type MaintenanceKind } from './fault-kinds.ts'
 import { rehearsalOf } from './maintenance-schedule.ts'
 import { resolveKinds, selectFaults } from './production-faults.ts'
-import type { Entry, Step } from './schedule-2.ts'
+import type { ScheduleEntry, OverlappingEntries } from './schedule-2.ts'
 import { pick, shuffle } from './random-faults.ts'
 
 export interface ConnectorFaultOptions {
@@ -50,7 +50,7 @@ export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGener
       target: 'worker',
       ...when,
     })
-    const entries: readonly Entry[] = [
+    const entries: readonly ScheduleEntry[] = [
       ['worker-kill', hasSource && onWorker('kill', atProduce('before'))],
       ['worker-kill', hasSource && onWorker('kill', atProduce('after'))],
       ['worker-kill', hasSink && onWorker('kill', { before: 'OffsetCommit' })],
@@ -61,7 +61,7 @@ export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGener
       ['task-restart', hasSink && { fault: 'restart-task', before: 'OffsetCommit' }],
       ['rebalance', hasSource && { fault: 'rebalance', target: 'workers', ...atProduce('before') }],
       ['rebalance', hasSink && { fault: 'rebalance', before: 'OffsetCommit' }],
-      ...dependencyNames(scenario).flatMap((target): readonly Entry[] => {
+      ...dependencyNames(scenario).flatMap((target): readonly ScheduleEntry[] => {
         const on = (effect: DependencyFault['effect'], duration: Duration): ScheduledFault => ({
           fault: 'dependency',
           target,
@@ -78,7 +78,7 @@ export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGener
     ]
     // Only one group's commits show whether it is ahead of its sink.
     const isLoneSink = connectors.length === 1 && hasSink
-    const steps: readonly Step[] = [
+    const steps: readonly OverlappingEntries[] = [
       [['worker-kill', isLoneSink && { fault: 'kill-if-ahead' }]],
       ...shuffle(random, entries).map((entry) => [entry]),
     ]

@@ -9,7 +9,7 @@ import type { Source } from '../input/source.ts'
 import type { Recorder } from '../history/recorder.ts'
 import type { Workers } from '../connect/workers.ts'
 import type { Outputs } from '../watch/outputs.ts'
-import type { Progress } from '../watch/progress.ts'
+import type { ApplicationProgress } from '../watch/progress.ts'
 import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RunContext, Scenario } from '../scenario.ts'
@@ -32,7 +32,7 @@ export interface InjectorOptions {
   readonly app: Application
   readonly workers: Workers
   readonly outputs: Outputs
-  readonly progress: Progress
+  readonly progress: ApplicationProgress
   /** These three are null without an input or a workload. */
   readonly source: Source | null
   readonly catchUp: CatchUp | null

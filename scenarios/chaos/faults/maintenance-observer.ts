@@ -3,7 +3,7 @@
 import {
   fromPromise,
   listPartitions,
-  type Change,
+  type FaultStep,
   type FaultObserver,
   type Steps,
 } from '../../../failures/faults/index.ts'
@@ -28,7 +28,7 @@ export class MaintenanceObserver implements FaultObserver {
     this.#firing = firing
   }
 
-  report(text: string, change?: Change): Steps {
+  report(text: string, change?: FaultStep): Steps {
     return fromPromise(this.#report(text, change))
   }
 
@@ -61,7 +61,7 @@ export class MaintenanceObserver implements FaultObserver {
     this.#destruction?.release()
   }
 
-  async #report(text: string, change: Change | undefined): Promise<void> {
+  async #report(text: string, change: FaultStep | undefined): Promise<void> {
     const options = this.#options
     options.clock.signal.throwIfAborted()
 

@@ -14,7 +14,7 @@ import {
 } from './fault-kinds.ts'
 import { rehearsalOf } from './maintenance-schedule.ts'
 import { kindsNamed } from './random-faults.ts'
-import { secondSchedule, shapeOf, type Step } from './schedule-2.ts'
+import { secondSchedule, shapeOf, type OverlappingEntries } from './schedule-2.ts'
 import { thirdSchedule } from './schedule-3.ts'
 
 export interface ProductionFaultOptions {
@@ -131,7 +131,7 @@ export function listOmittedKinds(
 
 /** The faults of these kinds, as a schedule. */
 export function selectFaults(
-  steps: readonly Step[],
+  steps: readonly OverlappingEntries[],
   kinds: ReadonlySet<string>,
 ): readonly ScheduledFault[] {
   return steps.flatMap((step) =>

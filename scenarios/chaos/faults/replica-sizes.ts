@@ -1,7 +1,7 @@
 // Moves leaderships in preparation for a fault, and compares a leader's logs with its followers' to
 // find out what an `unreplicated` kill would lose.
 import type { Cluster } from '../../../fixture/index.ts'
-import { listPartitions, type PartitionState } from '../../../failures/faults/index.ts'
+import { listPartitions, type FaultPartition } from '../../../failures/faults/index.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 
 /** The log sizes of one partition, in bytes. */
@@ -25,7 +25,7 @@ export async function isPreferredLeader(cluster: Cluster, id: number): Promise<b
 
 /** Notes the leaders of the non-internal partitions, and returns a function that restores them. */
 export async function saveLeaders(cluster: Cluster): Promise<() => Promise<void>> {
-  const keyOf = ({ topic, partition }: PartitionState): string =>
+  const keyOf = ({ topic, partition }: FaultPartition): string =>
     topicPartitionKey(topic, partition)
   const saved = new Map(
     (await listUserPartitions(cluster)).map((each) => [keyOf(each), each.leader]),
@@ -51,7 +51,7 @@ export function rotateLeaders(cluster: Cluster, topics: readonly string[]): Prom
 /** Ignores a choice that is not in the ISR. */
 async function moveLeaders(
   cluster: Cluster,
-  choose: (partition: PartitionState) => number | undefined,
+  choose: (partition: FaultPartition) => number | undefined,
 ): Promise<void> {
   for (const each of await listUserPartitions(cluster)) {
     const { topic, partition, leader, isr } = each
@@ -61,7 +61,7 @@ async function moveLeaders(
   }
 }
 
-function listUserPartitions({ admin }: Cluster): Promise<readonly PartitionState[]> {
+function listUserPartitions({ admin }: Cluster): Promise<readonly FaultPartition[]> {
   return listPartitions(admin, { includeInternal: false })
 }
 

@@ -20,14 +20,14 @@ const COMMITS = ['OffsetCommit', 'EndTxn', 'ShareAcknowledge'] as const
 export const FETCHES = ['Fetch', 'ShareFetch'] as const
 
 /** A fault with its kind. It is left out if the scenario does not support it. */
-export type Entry = readonly [FaultKind, ScheduledFault | false]
+export type ScheduleEntry = readonly [FaultKind, ScheduledFault | false]
 /** Entries that overlap. */
-export type Step = readonly Entry[]
+export type OverlappingEntries = readonly ScheduleEntry[]
 /** Steps that stay together when the schedule is shuffled. */
-export type Block = readonly Step[]
+export type Block = readonly OverlappingEntries[]
 
 /** What a scenario offers to aim at. */
-export interface Shape {
+export interface ScenarioShape {
   readonly input: string | null
   readonly writes: boolean
   readonly isCommand: boolean
@@ -37,7 +37,10 @@ export interface Shape {
   readonly atWork: (moment: 'before' | 'after') => FaultTiming
 }
 
-export function secondSchedule(shape: Shape, scenario: Scenario): readonly Step[] {
+export function secondSchedule(
+  shape: ScenarioShape,
+  scenario: Scenario,
+): readonly OverlappingEntries[] {
   const { random } = shape
   const shuffled = shuffle(random, [
     shuffle(random, brokerSteps(shape)),
@@ -54,10 +57,10 @@ export function secondSchedule(shape: Shape, scenario: Scenario): readonly Step[
   ]
 }
 
-export function shapeOf(scenario: Scenario, random: Random, outage: Duration): Shape {
+export function shapeOf(scenario: Scenario, random: Random, outage: Duration): ScenarioShape {
   const input = inputOf(scenario)?.topic ?? null
   const writes = input === null || comparisonsOf(scenario).some((each) => 'output' in each)
-  const atWork: Shape['atWork'] = (moment) => ({
+  const atWork: ScenarioShape['atWork'] = (moment) => ({
     [moment]: writes ? 'Produce' : FETCHES,
     nth: 1 + random.below(MAX_NTH),
   })
@@ -65,7 +68,7 @@ export function shapeOf(scenario: Scenario, random: Random, outage: Duration): S
 }
 
 /** Clients take seconds to settle after a leader change, so these follow each other directly. */
-export function brokerSteps(shape: Shape): readonly Step[] {
+export function brokerSteps(shape: ScenarioShape): readonly OverlappingEntries[] {
   const { input, writes, random, atWork } = shape
   const peers = pick(random, ['all', 'clients', 'brokers'] as const)
   const atCommit = pick(random, [{ before: OFFSETS }, { after: COMMITS }])
@@ -97,7 +100,7 @@ export function brokerSteps(shape: Shape): readonly Step[] {
 
 function errorsOf({
   input,
-}: Shape): Readonly<
+}: ScenarioShape): Readonly<
   Record<'produce' | 'fetch' | 'commit', (error: ErrorFault['error']) => ScheduledFault | false>
 > {
   return {
@@ -107,11 +110,11 @@ function errorsOf({
   }
 }
 
-export function errorBlocks(shape: Shape): readonly Block[] {
+export function errorBlocks(shape: ScenarioShape): readonly Block[] {
   const { input, writes, outage } = shape
   const { fetch, commit } = errorsOf(shape)
   const api = writes ? 'Produce' : FETCHES
-  const steps: readonly Step[] = [
+  const steps: readonly OverlappingEntries[] = [
     [
       [
         'fatal-error',
@@ -136,7 +139,7 @@ export function errorBlocks(shape: Shape): readonly Block[] {
   return steps.map((step) => [step])
 }
 
-export function appBlocks(shape: Shape, scenario: Scenario): readonly Block[] {
+export function appBlocks(shape: ScenarioShape, scenario: Scenario): readonly Block[] {
   const { input, writes, isCommand, atWork } = shape
   const atCommit = input === null ? atWork('before') : { before: OFFSETS }
   const onApp = (fault: 'kill' | 'stop' | 'pause', more: object): ScheduledFault | false =>
@@ -161,7 +164,7 @@ export function appBlocks(shape: Shape, scenario: Scenario): readonly Block[] {
 }
 
 export function dependencyBlocks(
-  { outage, random, isCommand }: Shape,
+  { outage, random, isCommand }: ScenarioShape,
   scenario: Scenario,
 ): readonly Block[] {
   return dependencyNames(scenario).flatMap((target) => {
@@ -171,7 +174,7 @@ export function dependencyBlocks(
       effect,
       ...more,
     })
-    const entries: readonly Entry[] = [
+    const entries: readonly ScheduleEntry[] = [
       ['dependency', on('refuse', { for: outage })],
       ['dependency', on('reset-before', { for: '300ms' })],
       ['dependency', on('reset-after', { for: '300ms' })],
@@ -180,7 +183,7 @@ export function dependencyBlocks(
       ['http-error', target === SINK_URL && on(pick(random, [500, 502, 503]))],
     ]
     // The application is killed with a call that it has begun, but that has had no effect.
-    const interrupted: Step = [
+    const interrupted: OverlappingEntries = [
       ['dependency', isCommand && on('reset-before')],
       ['app-kill', isCommand && { fault: 'kill', target: 'app' }],
     ]

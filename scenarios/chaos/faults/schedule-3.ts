@@ -9,9 +9,9 @@ import {
   errorBlocks,
   FETCHES,
   type Block,
-  type Entry,
-  type Shape,
-  type Step,
+  type ScheduleEntry,
+  type ScenarioShape,
+  type OverlappingEntries,
 } from './schedule-2.ts'
 
 /** Longer than the usual intervals at which a service flushes a buffer. */
@@ -29,10 +29,10 @@ export interface Declarations {
 
 /** The parts take about equally long. The backlog is late, because it makes every later reading slower. */
 export function thirdSchedule(
-  shape: Shape,
+  shape: ScenarioShape,
   scenario: Scenario,
   declared: Declarations,
-): readonly Step[] {
+): readonly OverlappingEntries[] {
   const { input, isCommand, random, atWork } = shape
   const hasInput = input !== null
   const kill = { fault: 'kill', target: 'app' } as const
@@ -56,7 +56,7 @@ export function thirdSchedule(
     ]
   }
 
-  const parts: readonly (readonly Step[])[] = [
+  const parts: readonly (readonly OverlappingEntries[])[] = [
     [
       [['idle-reset', { fault: 'idle-reset' }]],
       ...shuffle(random, brokerSteps(shape)),
@@ -99,9 +99,9 @@ export function thirdSchedule(
 }
 
 function inputEntries(
-  { isCommand, random }: Shape,
+  { isCommand, random }: ScenarioShape,
   { hasTransactions, codecs, named, skipped }: Declarations,
-): readonly Entry[] {
+): readonly ScheduleEntry[] {
   const allows = (kind: FaultKind): boolean => isCommand && !skipped.has(kind)
   const backlog = (interrupt: 'kill' | 'rebalance'): ScheduledFault => ({
     fault: 'backlog',
@@ -114,7 +114,7 @@ function inputEntries(
       'compressed-input',
       { fault: 'compressed-input', codecs, ...(allows('app-stop') && { interrupt: 'stop' }) },
     ],
-    ...shuffle<Entry>(random, [
+    ...shuffle<ScheduleEntry>(random, [
       [
         'committed-input',
         {
@@ -143,6 +143,6 @@ function inputEntries(
   ]
 }
 
-function inPart(step: Step, part: number): Step {
+function inPart(step: OverlappingEntries, part: number): OverlappingEntries {
   return step.map(([kind, fault]) => [kind, fault && { ...fault, part }])
 }

@@ -37,7 +37,7 @@ export interface ScheduleOptions extends InjectorOptions {
 }
 
 /** Arms each fault at its time or after its predecessor, and fires it on its trigger. */
-export class Schedule {
+export class FaultScheduler {
   readonly #options: ScheduleOptions
   readonly #injectors: Injectors
   #startedMs = Infinity

@@ -1,9 +1,9 @@
 // What the requests show about the application's client libraries.
 import type { ClientSoftware } from '../report.ts'
-import type { Evidence } from './evidence.ts'
+import type { EvidenceEntry } from './evidence.ts'
 import type { UnsupportedEntry } from '../../../failures/history/journal/index.ts'
 
-export function listClients(events: readonly Evidence[]): readonly ClientSoftware[] {
+export function listClients(events: readonly EvidenceEntry[]): readonly ClientSoftware[] {
   return distinctClients(
     events.flatMap((entry) => (entry.kind === 'client' && entry.software) || []),
   )
@@ -22,7 +22,7 @@ export function describeUnsupported({ reason }: UnsupportedEntry): string {
 }
 
 /** For a report whose evidence points at the library. */
-export function blameLibrary(events: readonly Evidence[]): string {
+export function blameLibrary(events: readonly EvidenceEntry[]): string {
   const names = listClients(events).map(describeClient).join(', ')
   return `The evidence points at the client library${names === '' ? '' : ` (${names})`} or its framework rather than at your code; check its known issues and later releases.`
 }

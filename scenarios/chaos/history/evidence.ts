@@ -85,7 +85,7 @@ interface MessageEntry<Kind> {
 /** The runner has given up restarting the application. */
 export type CrashLoopEntry = MessageEntry<'crash-loop'>
 
-export type Evidence =
+export type EvidenceEntry =
   | JournalEntry
   | ActionEntry
   | EffectEntry
@@ -102,6 +102,9 @@ export type Evidence =
   | { readonly kind: 'forced-stop'; readonly atMs: number }
   | { readonly kind: 'state'; readonly atMs: number; readonly state: RunState }
 
-export function wasReadUncommitted(evidence: readonly Evidence[], record: RecordPosition): boolean {
+export function wasReadUncommitted(
+  evidence: readonly EvidenceEntry[],
+  record: RecordPosition,
+): boolean {
   return fetchesOf(evidence, record).some(({ isReadCommitted }) => !isReadCommitted)
 }

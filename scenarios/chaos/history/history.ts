@@ -1,12 +1,12 @@
 // Everything that a run has observed. The verdict and the diagnosis are functions of this data.
 import type { Decode, Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
-import type { Evidence } from './evidence.ts'
+import type { EvidenceEntry } from './evidence.ts'
 import type { FaultRecord } from './fault-record.ts'
 
 export interface History {
   /** In the order in which they happened. A verdict depends on that order, but not on the times. */
-  readonly events: readonly Evidence[]
+  readonly events: readonly EvidenceEntry[]
   readonly faults: readonly FaultRecord[]
   /** The records of the last reading. Each earlier reading has left a summary in `events`. */
   readonly contents: Contents
@@ -74,9 +74,11 @@ export const NO_CONTENTS: Contents = {
   others: [],
 }
 
-export function eventsOf<Kind extends Evidence['kind']>(
+export function eventsOf<Kind extends EvidenceEntry['kind']>(
   { events }: Pick<History, 'events'>,
   kind: Kind,
-): readonly Extract<Evidence, { kind: Kind }>[] {
-  return events.filter((entry): entry is Extract<Evidence, { kind: Kind }> => entry.kind === kind)
+): readonly Extract<EvidenceEntry, { kind: Kind }>[] {
+  return events.filter(
+    (entry): entry is Extract<EvidenceEntry, { kind: Kind }> => entry.kind === kind,
+  )
 }

@@ -1,12 +1,15 @@
 // Derives the lifetimes of the application's processes from a history.
-import type { Evidence, Shutdown } from './evidence.ts'
+import type { EvidenceEntry, Shutdown } from './evidence.ts'
 import { eventsOf, type History } from './history.ts'
 
 /**
  * The events after every process that was running at `event` has ended. From then on, the application
  * has nothing that it held only in memory.
  */
-export function eventsAfterExit({ events }: History, event: Evidence): readonly Evidence[] {
+export function eventsAfterExit(
+  { events }: History,
+  event: EvidenceEntry,
+): readonly EvidenceEntry[] {
   const start = events.indexOf(event)
   const running = new Set<string>()
 

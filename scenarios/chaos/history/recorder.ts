@@ -1,7 +1,7 @@
 import { Generations } from '../../../failures/history/journal/index.ts'
 import { assert, present } from '../../../src/base/assert.ts'
 import type { FaultReport } from '../report.ts'
-import type { Evidence } from './evidence.ts'
+import type { EvidenceEntry } from './evidence.ts'
 import {
   reportOf,
   type FaultOutcome,
@@ -15,7 +15,7 @@ type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'atMs'> : never
 
 /** The history of a run while it is being written. */
 export class Recorder implements History {
-  readonly events: Evidence[] = []
+  readonly events: EvidenceEntry[] = []
   readonly faults: readonly (NumberedFault & { outcome: FaultOutcome })[]
   /** The faults as `RunContext` has them. A hook may keep these objects, so they change in place. */
   readonly reports: readonly FaultReport[]
@@ -30,7 +30,7 @@ export class Recorder implements History {
     this.reports = this.faults.map(reportOf)
   }
 
-  add(entry: Untimed<Evidence>): void {
+  add(entry: Untimed<EvidenceEntry>): void {
     const timed = { ...entry, atMs: this.#clock.nowMs() }
     this.events.push(timed)
     if (timed.kind === 'destruction') this.generations.add(timed)

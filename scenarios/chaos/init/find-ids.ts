@@ -1,7 +1,7 @@
 import { idOf, isRecordMatch, parseJson } from '../record-id.ts'
 import type { RecordContent } from '../../../failures/history/journal/index.ts'
 import type { RecordMatch } from '../scenario.ts'
-import type { Observation } from './observation.ts'
+import type { ApplicationObservation } from './observation.ts'
 
 const MAX_DEPTH = 8
 const MAX_PLACES = 200
@@ -10,15 +10,15 @@ const MAX_PLACES = 200
 export function findIds(
   inputs: readonly RecordContent[],
   outputs: ReadonlyMap<string, readonly RecordContent[]>,
-): Pick<Observation, 'match' | 'outputs'> {
-  const locate = (ids: ReadonlySet<string | null>): Observation['outputs'] =>
+): Pick<ApplicationObservation, 'match' | 'outputs'> {
+  const locate = (ids: ReadonlySet<string | null>): ApplicationObservation['outputs'] =>
     [...outputs].map(([topic, records]) => ({
       topic,
       match:
         placesIn(records[0]).find((place) => records.every((each) => ids.has(idOf(each, place)))) ??
         null,
     }))
-  const score = (found: Observation['outputs']): number =>
+  const score = (found: ApplicationObservation['outputs']): number =>
     found.filter(({ match }) => match !== null).length
   const candidates = placesIn(inputs[0]).flatMap((match) => {
     const ids = new Set(inputs.map((record) => idOf(record, match)))

@@ -23,7 +23,7 @@ export interface InitOptions {
   readonly timeoutMs?: number
 }
 
-export interface Observation {
+export interface ApplicationObservation {
   /** The topic that was fed; null if the application consumes none. */
   readonly input: string | null
   readonly reads: readonly string[]
@@ -54,7 +54,7 @@ export function isDeadLetterTopic(name: string): boolean {
 }
 
 /** Returns one sentence per finding. */
-export function describeObservation(observation: Observation): readonly string[] {
+export function describeObservation(observation: ApplicationObservation): readonly string[] {
   const { input, reads, writes, outputs, isTransactional, hasCommitted } = observation
   const list = (names: readonly string[]): string =>
     names.map((name) => JSON.stringify(name)).join(', ') || 'no topic'

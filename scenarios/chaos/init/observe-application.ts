@@ -21,7 +21,12 @@ import { formatMs } from '../format-ms.ts'
 import { securityEnvironment } from '../app/security-env.ts'
 import { quoteOutput } from '../app/application.ts'
 import { findIds } from './find-ids.ts'
-import { isDeadLetterTopic, redactorOf, type InitOptions, type Observation } from './observation.ts'
+import {
+  isDeadLetterTopic,
+  redactorOf,
+  type InitOptions,
+  type ApplicationObservation,
+} from './observation.ts'
 import { TopicUsage } from './topic-usage.ts'
 
 export interface ObserveHooks {
@@ -46,7 +51,7 @@ const SAMPLE_RECORDS = 20
 export async function observeApplication(
   options: InitOptions,
   hooks: ObserveHooks,
-): Promise<Observation> {
+): Promise<ApplicationObservation> {
   const topics = [options.input ?? [], options.topics ?? []].flat()
   await using cluster = await startCluster({
     ...withDefaults(options.cluster),
@@ -95,7 +100,7 @@ class ObservedRun {
       stream.on('data', (text: string) => hooks.onOutput?.(text))
   }
 
-  async run(): Promise<Observation> {
+  async run(): Promise<ApplicationObservation> {
     const usage = this.#usage
     const records = recordsOf(this.#options)
     let input: string | null

@@ -2,7 +2,7 @@
 import { dirname, relative, resolve, sep } from 'node:path'
 import type { SchemaInput } from '../../../fixture/index.ts'
 import { redactCommand, redactSetting, type Redactor } from '../../../src/base/redaction.ts'
-import { redactorOf, type InitOptions, type Observation } from './observation.ts'
+import { redactorOf, type InitOptions, type ApplicationObservation } from './observation.ts'
 
 /** The scenario file, and the files that it refers to. */
 export interface ScenarioPaths {
@@ -49,7 +49,7 @@ const SINK_HELP = `// The application wrote no output topic. A sink lists the ID
 
 export function generateScenario(
   options: InitOptions,
-  observation: Observation,
+  observation: ApplicationObservation,
   paths: ScenarioPaths,
 ): GeneratedScenario {
   return new ScenarioWriter(options, observation, paths).write()
@@ -57,14 +57,14 @@ export function generateScenario(
 
 class ScenarioWriter {
   readonly #options: InitOptions
-  readonly #observation: Observation
+  readonly #observation: ApplicationObservation
   readonly #paths: ScenarioPaths
   readonly #redactor: Redactor
   readonly #imports = new Set<string>()
   readonly #helpers = new Set<string>()
   readonly #steps: string[] = []
 
-  constructor(options: InitOptions, observation: Observation, paths: ScenarioPaths) {
+  constructor(options: InitOptions, observation: ApplicationObservation, paths: ScenarioPaths) {
     this.#options = options
     this.#observation = observation
     this.#paths = paths

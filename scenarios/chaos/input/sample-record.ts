@@ -15,7 +15,7 @@ const EVENT_NAMES = ['event', 'message', 'idempotency', 'correlation', 'request'
 /** A shorter ID could equal an unrelated field, such as a quantity. */
 const DISTINCTIVE_CHARS = 6
 
-export interface Field {
+export interface SampleField {
   readonly place: RecordMatch
   readonly text: string
 }
@@ -60,13 +60,13 @@ export function toTemplate(
 }
 
 /** The strings and the integers of a record. */
-export function listFields(record: RecordToProduce): readonly Field[] {
-  const fields: Field[] = []
+export function listFields(record: RecordToProduce): readonly SampleField[] {
+  const fields: SampleField[] = []
   mapFields(record, (field) => void fields.push(field))
   return fields
 }
 
-export function looksLikeId({ place, text }: Field): boolean {
+export function looksLikeId({ place, text }: SampleField): boolean {
   return ID_NAME.test(place) || UUID.test(text)
 }
 
@@ -74,7 +74,7 @@ export function looksLikeId({ place, text }: Field): boolean {
  * A service may deduplicate by the ID of the event and store by that of its subject, so both vary.
  * Beside a message ID, though, an event may be a concert.
  */
-function findOwnIds(fields: readonly Field[], topic: string): readonly Field[] {
+function findOwnIds(fields: readonly SampleField[], topic: string): readonly SampleField[] {
   const subjects = topic.toLowerCase().match(/[a-z]{3,}?(?=s?(?![a-z]))/g) ?? []
   const hasMessageId = fields.some(({ place }) => /^json:message_?id$/i.test(place))
   const events = EVENT_NAMES.filter((name) => name !== 'event' || !hasMessageId)
@@ -92,7 +92,7 @@ function findOwnIds(fields: readonly Field[], topic: string): readonly Field[] {
 }
 
 /** Other IDs may refer to existing rows, so one varies only if the record has nothing better. */
-function guessId(fields: readonly Field[]): Field | undefined {
+function guessId(fields: readonly SampleField[]): SampleField | undefined {
   const inValue = fields.filter(({ place }) => place.startsWith('json:'))
   const key = fields.find(({ place }) => place === 'key')
   const candidates = inValue.filter(looksLikeId)
@@ -115,7 +115,7 @@ function vary(id: string): string {
 /** Copies a record. `replace` may return a new text for a string or an integer in it. */
 function mapFields(
   record: RecordToProduce,
-  replace: (field: Field) => string | undefined,
+  replace: (field: SampleField) => string | undefined,
 ): RecordToProduce {
   const visit = (value: unknown, place: string, prefix: string): unknown => {
     const text = typeof value === 'string' ? value : integerText(value)

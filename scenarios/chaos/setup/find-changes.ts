@@ -9,7 +9,7 @@ import { quote, type Item } from '../record-id.ts'
 import type { LaggingPartition } from '../report.ts'
 import { commandOf, inputOf } from '../scenario-fields.ts'
 import type { HttpWorkload, Scenario } from '../scenario.ts'
-import type { Judgement } from '../verdict/judge.ts'
+import type { RunJudgement } from '../verdict/judge.ts'
 import type { Rules } from '../verdict/rules.ts'
 import { isGeneratedId } from '../verdict/target.ts'
 import type { Traffic } from '../watch/traffic.ts'
@@ -56,7 +56,7 @@ export interface EndedRun {
   readonly scenario: Scenario
   readonly history: History
   readonly rules: Rules
-  readonly judgement: Judgement
+  readonly judgement: RunJudgement
   readonly traffic: Traffic
   readonly app: Application | undefined
   /** What the sinks had before the run. */

@@ -1,6 +1,6 @@
 // The ID of a sample record is a guess. The outputs show which of its fields the application keeps.
 import { textOf } from '../../../failures/history/records/record-text.ts'
-import { listFields, looksLikeId, type Field } from '../input/sample-record.ts'
+import { listFields, looksLikeId, type SampleField } from '../input/sample-record.ts'
 import { isRecordMatch, type Item } from '../record-id.ts'
 import { inputOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
@@ -33,7 +33,7 @@ export function findKeptField(
   }
 }
 
-function fieldsOf({ keyBytes, bytes, headers }: Item): readonly Field[] {
+function fieldsOf({ keyBytes, bytes, headers }: Item): readonly SampleField[] {
   return listFields({ key: textOf(keyBytes), value: textOf(bytes), headers }).filter(({ place }) =>
     isRecordMatch(place),
   )

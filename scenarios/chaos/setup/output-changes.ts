@@ -5,7 +5,7 @@ import { findTopicRoles } from '../history/topic-use.ts'
 import { isDeadLetterName, quote } from '../record-id.ts'
 import { inputOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
-import type { Target } from '../verdict/target.ts'
+import type { OutputTarget } from '../verdict/target.ts'
 import {
   ALIAS,
   HTTP_WRITE,
@@ -23,7 +23,7 @@ const SQL_PORTS = new Set([5432, 3306])
 export function findOutputChanges(
   surroundings: Surroundings,
   history: History,
-  empty: readonly Target[],
+  empty: readonly OutputTarget[],
 ): readonly CommandChange[] {
   const { scenario } = surroundings
   const { written, readBack } = findTopicRoles(history)

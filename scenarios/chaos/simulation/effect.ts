@@ -16,7 +16,7 @@ export interface Effect {
 }
 
 /** An effect at which faults can be injected. */
-export interface Point extends Effect {
+export interface FaultPoint extends Effect {
   /** Its position among the effects of its run, from 1. */
   readonly number: number
   /** Its position among the effects that have its signature, from 1. */

@@ -2,7 +2,7 @@
 import { ConfigError } from '../../../src/base/errors.ts'
 import { MAX_SAMPLE } from '../limits.ts'
 import { quote } from '../record-id.ts'
-import { signatureOf, type Point } from './effect.ts'
+import { signatureOf, type FaultPoint } from './effect.ts'
 import { FAULT_NAMES, type FaultName } from './fault-table.ts'
 
 const REPLAY = /^(\d{8,10})\+(\d+)\/(none|[a-z-]+@\d{1,7}(?:,[a-z-]+@\d{1,7}){0,9})\/([\da-f]{16})$/
@@ -15,7 +15,7 @@ export interface PlannedFault {
    * Takes the place of `at`. Runs that share a server have different IDs and rows, which change the
    * number of connections and reads before an effect. A replay has only the number at which it fired.
    */
-  readonly aim?: Pick<Point, 'ordinal'> & { readonly signature: string }
+  readonly aim?: Pick<FaultPoint, 'ordinal'> & { readonly signature: string }
 }
 
 export interface RunPlan {
@@ -32,11 +32,11 @@ export interface Replay {
   readonly traceHash: string
 }
 
-export function aimAt(name: FaultName, point: Point): PlannedFault {
+export function aimAt(name: FaultName, point: FaultPoint): PlannedFault {
   return { name, at: point.number, aim: { signature: signatureOf(point), ordinal: point.ordinal } }
 }
 
-export function isReached({ at, aim }: PlannedFault, point: Point): boolean {
+export function isReached({ at, aim }: PlannedFault, point: FaultPoint): boolean {
   if (aim === undefined) return point.number >= at
   return point.ordinal >= aim.ordinal && signatureOf(point) === aim.signature
 }

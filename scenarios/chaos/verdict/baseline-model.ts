@@ -3,14 +3,14 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { describeField, fieldsOf, findDifference, type Fields } from './record-fields.ts'
 import { idOf, isDeadLetterName, quote, type Item } from '../record-id.ts'
 import { GIVE_RECORDS, RESET_STATE, type CommandChange } from '../setup/command-change.ts'
-import type { Final, Output, OutputModel, Target } from './target.ts'
+import type { Final, ComparedOutput, OutputModel, OutputTarget } from './target.ts'
 
 /** The longest cycle of IDs in which a filter or a route is recognized, such as `id % 10`. */
 const MAX_CYCLE = 40
 
 /** The inputs and outputs of one run without faults. */
-export interface Observation {
-  readonly target: Target
+export interface BaselineObservation {
+  readonly target: OutputTarget
   readonly inputs: readonly Item[]
   readonly outputs: readonly Item[]
   /** Whether the application fetched an input twice, as it may after a rebalance. */
@@ -18,7 +18,7 @@ export interface Observation {
 }
 
 /** A model, or why the observations do not determine one. */
-export type Lesson = OutputModel | Problem
+export type LearnedModel = OutputModel | Problem
 
 interface Problem {
   readonly problem: string
@@ -27,7 +27,11 @@ interface Problem {
 }
 
 /** Fields take several times the memory of a record, so `flatten` computes them on demand. */
-type Sample = { readonly id: string; readonly outputs: readonly Item[]; readonly target: Target }
+type Sample = {
+  readonly id: string
+  readonly outputs: readonly Item[]
+  readonly target: OutputTarget
+}
 
 const NO_FIELDS: Fields = new Map()
 const NOT_REPEATABLE = 'the baseline is not repeatable'
@@ -40,9 +44,9 @@ export const AGGREGATE_HINT =
  * one, all observations have the same inputs, and the model covers only those.
  */
 export function learn(
-  observations: readonly [Observation, ...Observation[]],
+  observations: readonly [BaselineObservation, ...BaselineObservation[]],
   period: number | null,
-): Lesson {
+): LearnedModel {
   const [first] = observations
   const { target } = first
   const primary = primaryOf(first)
@@ -75,10 +79,10 @@ export function learn(
 }
 
 function learnOutputs(
-  first: Observation,
+  first: BaselineObservation,
   samples: readonly Sample[],
   period: number | null,
-): Lesson {
+): LearnedModel {
   const { target, inputs } = first
   const { values } = target.comparison
   const cycle = period === null ? null : findCycle(samples, period)
@@ -119,7 +123,7 @@ function learnOutputs(
   }
 
   const firsts = new Map([...classes].map(([name, [sample]]) => [name, sample]))
-  const expected = (id: string): readonly Output[] | undefined => {
+  const expected = (id: string): readonly ComparedOutput[] | undefined => {
     const sample = firsts.get(classOf(id))
     if (sample === undefined) return undefined
     return values === 'baseline' || telling.size > 0
@@ -147,14 +151,14 @@ function learnOutputs(
 }
 
 /** Whether every input has the same number of outputs, and at least one. */
-export function isUniform(observation: Observation): boolean {
+export function isUniform(observation: BaselineObservation): boolean {
   if (isAggregate(observation)) return false
   const routes = new Set(samplesOf(observation).map(routeOf))
   return routes.size === 1 && !routes.has('')
 }
 
 /** False if the user's way of matching records finds no output for any input. */
-export function hasMatches(observation: Observation): boolean {
+export function hasMatches(observation: BaselineObservation): boolean {
   return (
     isAggregate(observation) || samplesOf(observation).some(({ outputs }) => outputs.length > 0)
   )
@@ -165,7 +169,10 @@ export function select(fields: Fields, isCompared: (field: string) => boolean): 
 }
 
 /** The last record of each key in the named output. */
-export function finalsOf(target: Target, outputs: readonly Item[]): ReadonlyMap<string, Final> {
+export function finalsOf(
+  target: OutputTarget,
+  outputs: readonly Item[],
+): ReadonlyMap<string, Final> {
   const { outputMatch = 'key', ignoreFields } = target.comparison
   const finals = new Map<string, Final>()
   for (const item of outputs.filter(({ topic }) => target.isPrimary(topic))) {
@@ -178,7 +185,7 @@ export function finalsOf(target: Target, outputs: readonly Item[]): ReadonlyMap<
 }
 
 /** Unless the user has said how to match records, outputs that have no input's ID are aggregates. */
-export function isAggregate(observation: Observation): boolean {
+export function isAggregate(observation: BaselineObservation): boolean {
   const { target, inputs } = observation
   const { guarantee, match, outputMatch } = target.comparison
   if (guarantee === 'final-value') return true
@@ -191,7 +198,10 @@ export function isAggregate(observation: Observation): boolean {
   return matched.length < primary.length / 2
 }
 
-function learnFinals([first, ...others]: readonly [Observation, ...Observation[]]): Lesson {
+function learnFinals([first, ...others]: readonly [
+  BaselineObservation,
+  ...BaselineObservation[],
+]): LearnedModel {
   const isDeclared = first.target.comparison.guarantee === 'final-value'
   const objection = isDeclared ? null : findObjection(first)
   if (objection !== null) return objection
@@ -224,7 +234,7 @@ function learnFinals([first, ...others]: readonly [Observation, ...Observation[]
 }
 
 /** Says why the outputs may not be an aggregate. Their final values would then hide most losses. */
-function findObjection(observation: Observation): Problem | null {
+function findObjection(observation: BaselineObservation): Problem | null {
   const { target, inputs } = observation
   const outputs = primaryOf(observation)
   if (outputs.every(({ keyBytes }) => keyBytes === null)) {
@@ -265,12 +275,12 @@ function matchOf(field: string): string {
   return field.startsWith('(') ? field.slice(1, -1) : `json:${field}`
 }
 
-export function primaryOf({ target, outputs }: Observation): readonly Item[] {
+export function primaryOf({ target, outputs }: BaselineObservation): readonly Item[] {
   return outputs.filter(({ topic }) => target.isPrimary(topic))
 }
 
 function sideTopicsOf(
-  { target, outputs }: Observation,
+  { target, outputs }: BaselineObservation,
   learned: readonly Item[],
 ): readonly string[] {
   const known = new Set(learned)
@@ -298,7 +308,7 @@ function lacksValues(items: readonly Item[]): boolean {
   return items.every(({ bytes }) => bytes === null)
 }
 
-function flatten({ id, outputs, target }: Sample): readonly Output[] {
+function flatten({ id, outputs, target }: Sample): readonly ComparedOutput[] {
   const { ignoreFields } = target.comparison
   return outputs.map((item) => ({ topic: item.topic, fields: fieldsOf(item, id, ignoreFields) }))
 }
@@ -311,7 +321,7 @@ function withoutCopies(sample: Sample): Sample {
 }
 
 /** Another topic matters only for the inputs that have nothing in the named output. */
-function samplesOf({ target, inputs, outputs }: Observation): readonly Sample[] {
+function samplesOf({ target, inputs, outputs }: BaselineObservation): readonly Sample[] {
   const byId = target.groupOutputs(outputs)
   return inputs.map((input) => {
     const id = target.inputId(input) ?? ''
@@ -338,8 +348,11 @@ function routeOf({ outputs }: Sample): string {
     .join('\n')
 }
 
-function differingFields(a: readonly Output[], b: readonly Output[]): readonly string[] {
-  const valuesOf = (outputs: readonly Output[], field: string): string =>
+function differingFields(
+  a: readonly ComparedOutput[],
+  b: readonly ComparedOutput[],
+): readonly string[] {
+  const valuesOf = (outputs: readonly ComparedOutput[], field: string): string =>
     JSON.stringify(outputs.map(({ topic, fields }) => `${topic} ${fields.get(field)}`).sort())
   const names = new Set([...a, ...b].flatMap(({ fields }) => [...fields.keys()]))
   return [...names].filter((field) => valuesOf(a, field) !== valuesOf(b, field))
@@ -381,6 +394,6 @@ function summarize(samples: readonly Sample[]): string {
   return `Of ${samples.length} inputs, ${parts.join(', ')}${routes.length > 5 ? ', ...' : ''}`
 }
 
-export function isSameOutput(a: Output, b: Output): boolean {
+export function isSameOutput(a: ComparedOutput, b: ComparedOutput): boolean {
   return a.topic === b.topic && findDifference(a.fields, b.fields) === null
 }

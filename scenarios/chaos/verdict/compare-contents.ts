@@ -3,7 +3,7 @@ import { wasReadUncommitted } from '../history/evidence.ts'
 import type { Contents, History } from '../history/history.ts'
 import type { Reading } from '../history/reading.ts'
 import { findTopicRoles } from '../history/topic-use.ts'
-import { compareDelivery, type Delivery, type Route } from './delivery.ts'
+import { compareDelivery, type Delivery, type DeliveryRoute } from './delivery.ts'
 import { excuseDestroyed } from './destroyed-records.ts'
 import type { Rules } from './rules.ts'
 
@@ -54,7 +54,7 @@ export function summarizeContents(
   }
 }
 
-export interface TargetRoute extends Route {
+export interface TargetRoute extends DeliveryRoute {
   /** The index of its target. */
   readonly target: number
   readonly key: string
@@ -73,7 +73,7 @@ export function routesOf(deliveries: readonly Delivery[]): readonly TargetRoute[
 /** The key of a route in `Reading.reached`. */
 export function routeKey(
   target: number,
-  { partition, place }: Pick<Route, 'partition' | 'place'>,
+  { partition, place }: Pick<DeliveryRoute, 'partition' | 'place'>,
 ): string {
   return `${target} ${partition} ${place}`
 }

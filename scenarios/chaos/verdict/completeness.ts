@@ -4,13 +4,17 @@ import { quote } from '../record-id.ts'
 import { findDetour } from './accounting.ts'
 import { allowHint } from './coverage.ts'
 import { describePosition } from './delivery.ts'
-import { isConsumed, type Findings } from './findings.ts'
+import { isConsumed, type HistoryFindings } from './findings.ts'
 import { endsWithRestart, isOpaque, type Rules } from './rules.ts'
 
 export const ENDED_EARLY = 'the run ended before the application had finished'
 
 /** Returns null if the history shows that every output has arrived, and that no other will. */
-export function findIncomplete(history: History, rules: Rules, findings: Findings): string | null {
+export function findIncomplete(
+  history: History,
+  rules: Rules,
+  findings: HistoryFindings,
+): string | null {
   const { afterFaults, afterRestart, gaps, deliveries } = findings
   const [gap] = gaps
   if (gap !== undefined) {
@@ -38,7 +42,11 @@ export function needsCommits({ contents }: History, { app, hasRequests }: Rules)
 }
 
 /** Describes the group that has not committed the input from the time of the faults. */
-export function findUncommitted(history: History, rules: Rules, findings: Findings): string | null {
+export function findUncommitted(
+  history: History,
+  rules: Rules,
+  findings: HistoryFindings,
+): string | null {
   const { afterFaults, last } = findings
   if (afterFaults === undefined || !needsCommits(history, rules)) return null
 

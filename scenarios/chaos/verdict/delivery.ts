@@ -7,7 +7,7 @@ import { describeMatch, quote, type Item } from '../record-id.ts'
 import { generationOf, logOffsetOf } from '../../../failures/history/journal/index.ts'
 import { textOf } from '../../../failures/history/records/record-text.ts'
 import type { RecordPosition } from '../report.ts'
-import type { Output, Target } from './target.ts'
+import type { ComparedOutput, OutputTarget } from './target.ts'
 
 /** An input record and its outputs. */
 export interface Delivered {
@@ -25,7 +25,7 @@ export interface Missing extends Delivered {
 }
 
 /** The way from one input partition to one topic or sink. The numbers are input offsets, or -1. */
-export interface Route {
+export interface DeliveryRoute {
   readonly partition: number
   readonly place: string
   /** The last input that should take it, the last that did, and the last that went elsewhere. */
@@ -36,7 +36,7 @@ export interface Route {
 
 /** The comparison of the outputs with the input. */
 export interface Delivery {
-  readonly target: Target
+  readonly target: OutputTarget
   readonly inputs: number
   readonly outputs: number
   /** The inputs that have at least one output. */
@@ -69,7 +69,7 @@ export interface Delivery {
     readonly topic: string
     readonly isDiverted: boolean
   }[]
-  readonly routes: readonly Route[]
+  readonly routes: readonly DeliveryRoute[]
 }
 
 /** The comparison for one input. */
@@ -105,7 +105,7 @@ const NOTHING = {
  * baseline did not have.
  */
 export function compareDelivery(
-  target: Target,
+  target: OutputTarget,
   inputs: readonly Item[],
   outputs: readonly Item[],
   aborted: readonly Item[] = [],
@@ -155,8 +155,8 @@ export function compareDelivery(
   }
 }
 
-function findRoutes(results: readonly Result[]): readonly Route[] {
-  const routes = new Map<string, { -readonly [Key in keyof Route]: Route[Key] }>()
+function findRoutes(results: readonly Result[]): readonly DeliveryRoute[] {
+  const routes = new Map<string, { -readonly [Key in keyof DeliveryRoute]: DeliveryRoute[Key] }>()
 
   for (const { record, places, missing, detour } of results) {
     const { partition, offset } = record.input
@@ -202,7 +202,7 @@ export function describePosition({ topic, partition, offset }: RecordPosition): 
 
 /** The aborted records that have an ID of their own, and an output with that ID. */
 function findForwarded(
-  target: Target,
+  target: OutputTarget,
   aborted: readonly Item[],
   inputs: readonly Item[],
   outputs: readonly Item[],
@@ -217,7 +217,7 @@ function findForwarded(
   })
 }
 
-function compareOutputs(target: Target, record: Delivered): Result {
+function compareOutputs(target: OutputTarget, record: Delivered): Result {
   const { id, input, outputs } = record
   const { model, comparison } = target
   const { values, ignoreFields } = comparison
@@ -239,7 +239,7 @@ function compareOutputs(target: Target, record: Delivered): Result {
       continue
     }
     const fields = isCompared ? fieldsOf(item, id, ignoreFields) : new Map<string, string>()
-    const output: Output = {
+    const output: ComparedOutput = {
       topic: peers[0]?.topic ?? topic,
       fields: select(fields, model?.isCompared ?? Boolean),
     }
@@ -274,7 +274,7 @@ function describeDifference(wanted: Fields, found: Fields, source: string): stri
   return `${difference.field} is ${difference.found}, but it was ${difference.expected} in ${source}`
 }
 
-function compareFinals(target: Target, outputs: readonly Item[]): Delivery['wrong'] {
+function compareFinals(target: OutputTarget, outputs: readonly Item[]): Delivery['wrong'] {
   const [wanted, found] = [
     target.model?.finals ?? new Map<string, never>(),
     finalsOf(target, outputs),
@@ -296,7 +296,7 @@ function compareFinals(target: Target, outputs: readonly Item[]): Delivery['wron
  * order matters, because an application may process different keys concurrently.
  */
 export function findReordered(
-  target: Target,
+  target: OutputTarget,
   records: readonly Delivered[],
 ): Delivery['reordered'] {
   const copies = records.flatMap((record, index) =>
@@ -330,7 +330,7 @@ export function findReordered(
   return reordered
 }
 
-function notUnique({ comparison }: Target, input: Item, id: string | null): ConfigError {
+function notUnique({ comparison }: OutputTarget, input: Item, id: string | null): ConfigError {
   const match = describeMatch(comparison.match ?? 'key')
   const problem =
     id === null

@@ -25,7 +25,7 @@ import type { Run } from './rules.ts'
 import { SAMPLE_RECORDS, type RecordHistory } from './record-history.ts'
 import { REMEDIES, SHARE_REMEDIES } from './remedies.ts'
 import { findLastWrite, findLostWrites } from './source-lines.ts'
-import { findStage, type Stage } from './stage.ts'
+import { findStage, type PipelineStage } from './stage.ts'
 import { FaultHistory, shorten, type TimelineOptions } from './timeline.ts'
 import { findWrongStep } from './wrong-step.ts'
 import { quote } from '../record-id.ts'
@@ -65,10 +65,10 @@ export function plainViolation(
 class Explanation {
   readonly #delivery: Delivery
   readonly #run: Run
-  readonly #stage: Stage
+  readonly #stage: PipelineStage
   readonly #faults: FaultHistory
 
-  constructor(delivery: Delivery, run: Run, stage: Stage) {
+  constructor(delivery: Delivery, run: Run, stage: PipelineStage) {
     this.#delivery = delivery
     this.#run = run
     this.#faults = new FaultHistory(run.events, run.faults)

@@ -25,7 +25,7 @@ export interface Gap {
 }
 
 /** Requires a history with at least one reading. */
-export class Findings {
+export class HistoryFindings {
   readonly last: Reading
   /** The first reading after the faults, and the first after the processes of that time have ended. */
   readonly afterFaults: Reading | undefined

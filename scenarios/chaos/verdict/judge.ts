@@ -18,7 +18,7 @@ import { ENDED_EARLY, findIncomplete } from './completeness.ts'
 import { allowHint, findMissedFault, findUntested, listIdleFaults } from './coverage.ts'
 import { addTallies, tallyOf, type Tally } from './tally.ts'
 import { plainViolation } from './explain.ts'
-import { Findings } from './findings.ts'
+import { HistoryFindings } from './findings.ts'
 import { listUnfollowed } from './leftovers.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
@@ -34,7 +34,7 @@ export type Conclusion =
       readonly stall?: StallReport
     }
 
-export interface Judgement {
+export interface RunJudgement {
   readonly conclusion: Conclusion
   /** The comparisons that have a result, and the scenario's own checks. */
   readonly tallies: readonly Tally[]
@@ -60,14 +60,15 @@ const FORCED_STOP_WARNING =
   'Windows has no SIGTERM, so the runner killed the application to check its results. That can cause the violation if the application flushes or commits only on shutdown'
 
 /** Judges the history of one cluster. `combine` then requires that the faults have tested enough. */
-export function judge(history: History, rules: Rules): Judgement {
+export function judge(history: History, rules: Rules): RunJudgement {
   const isLearning = rules.targets.some(({ isBaseline }) => isBaseline)
   const hasReading = eventsOf(history, 'reading').length > 0
   // Outputs that match no input, for example, are a mistake in the setup and not a violation.
   const hasBadSetup =
     eventsOf(history, 'error').length > 0 &&
     !eventsOf(history, 'state').some(({ state }) => state === 'injecting')
-  const findings = hasReading && !isLearning && !hasBadSetup ? new Findings(history, rules) : null
+  const findings =
+    hasReading && !isLearning && !hasBadSetup ? new HistoryFindings(history, rules) : null
   const comparisons = findings && judgeComparisons(history, rules, findings)
   const lacksReading = !hasReading && rules.input !== 'none'
 
@@ -115,10 +116,10 @@ export function judge(history: History, rules: Rules): Judgement {
 
 /** Combines the parts of a schedule, and requires that their faults together have tested enough. */
 export function combine(
-  parts: readonly Judgement[],
+  parts: readonly RunJudgement[],
   faults: History['faults'],
   rules: Pick<Rules, 'allowUntested' | 'app'>,
-): Judgement {
+): RunJudgement {
   let conclusion = mostSevere(parts.map((part) => part.conclusion))
   if (conclusion.verdict === 'pass') {
     const missed = findMissedFault(faults)
@@ -150,7 +151,7 @@ function doubtOf(reason: string | null | undefined): Conclusion | null {
   return typeof reason === 'string' ? { verdict: 'inconclusive', reason } : null
 }
 
-function judgeComparisons(history: History, rules: Rules, findings: Findings): Comparisons {
+function judgeComparisons(history: History, rules: Rules, findings: HistoryFindings): Comparisons {
   const run = { ...history, ...rules }
   const diversions: string[] = []
 
@@ -184,7 +185,7 @@ function judgeEvent(
   entry: History['events'][number],
   history: History,
   rules: Rules,
-  findings: Findings | null,
+  findings: HistoryFindings | null,
 ): Conclusion | null {
   if (entry.kind === 'error') return { verdict: 'error', reason: entry.message }
   if (entry.kind === 'timeout') return judgeTimeout(entry, history, rules, findings)
@@ -212,7 +213,7 @@ function judgeTimeout(
   timeout: TimeoutEntry,
   history: History,
   rules: Rules,
-  findings: Findings | null,
+  findings: HistoryFindings | null,
 ): Conclusion {
   const { contents } = history
   const detour = findDetour(findings?.deliveries ?? [])

@@ -1,6 +1,6 @@
 // Finds the partitions in which a stalled application lags, and what its requests show about each.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { Evidence } from '../history/evidence.ts'
+import type { EvidenceEntry } from '../history/evidence.ts'
 import {
   isSamePartition,
   logOffsetOf,
@@ -16,14 +16,14 @@ const WRITES = new Set(['Produce', 'AddPartitionsToTxn'])
 
 export interface StallEvidence {
   /** The events before the runner gave up. */
-  readonly events: readonly Evidence[]
+  readonly events: readonly EvidenceEntry[]
   readonly inputTopic: string | undefined
   /** The inputs that lack an output. */
   readonly missing: readonly RecordPosition[]
   /** A request that has not been repeated since then has stopped. */
   readonly recentMs: number
   /** The crashes during the stall. */
-  readonly crashes: readonly Evidence[]
+  readonly crashes: readonly EvidenceEntry[]
   /** No reading precedes the end of a crash loop, so the last one is out of date. */
   readonly isCrashLoop: boolean
 }

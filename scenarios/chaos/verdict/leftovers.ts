@@ -4,7 +4,7 @@ import { isLeftover, type Contents, type Leftover } from '../history/history.ts'
 import { externalItem } from '../record-id.ts'
 import type { Delivered } from './delivery.ts'
 import type { Run } from './rules.ts'
-import type { Target } from './target.ts'
+import type { OutputTarget } from './target.ts'
 
 /**
  * The unaccepted IDs that now count as inputs. One stops counting if its outputs disappear again, as
@@ -12,7 +12,7 @@ import type { Target } from './target.ts'
  */
 export function findLeftovers(
   unaccepted: readonly string[],
-  targets: readonly Target[],
+  targets: readonly OutputTarget[],
   { inputs, outputs }: Pick<Contents, 'inputs' | 'outputs'>,
   previous: Pick<Contents, 'inputs'>,
 ): readonly Leftover[] {
@@ -38,7 +38,7 @@ export function findLeftovers(
 export function findReached(
   { id, input }: Delivered,
   { contents, targets }: Run,
-): readonly Target[] {
+): readonly OutputTarget[] {
   if (input.partition >= 0) return []
 
   return targets.filter((target, index) =>
@@ -49,7 +49,7 @@ export function findReached(
 /** The runner never learns the ID that a service has assigned in a request that failed. */
 export function listUnfollowed(
   { acceptedMs }: Contents,
-  targets: readonly Target[],
+  targets: readonly OutputTarget[],
 ): readonly string[] {
   const [id] = acceptedMs.keys()
   if (id === undefined || !hasSeveralOutputs(id, targets)) return []
@@ -61,6 +61,6 @@ export function listUnfollowed(
     : []
 }
 
-function hasSeveralOutputs(id: string, targets: readonly Target[]): boolean {
+function hasSeveralOutputs(id: string, targets: readonly OutputTarget[]): boolean {
   return targets.flatMap(({ model }) => model?.expected(id) ?? []).length > 1
 }

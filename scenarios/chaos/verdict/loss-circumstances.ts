@@ -8,7 +8,7 @@ import { findReordered, type Delivered, type Delivery, type Missing } from './de
 import { findReached } from './leftovers.ts'
 import { SAMPLE_RECORDS } from './record-history.ts'
 import type { Run } from './rules.ts'
-import type { Stage } from './stage.ts'
+import type { PipelineStage } from './stage.ts'
 import { FaultHistory } from './timeline.ts'
 
 /** How far from a lost record to look for others of the same `send` call. */
@@ -16,7 +16,7 @@ const SIBLING_DISTANCE = 20
 
 export function circumstancesOf(
   record: Missing,
-  { target, delivered, lost, index }: Stage,
+  { target, delivered, lost, index }: PipelineStage,
   run: Run,
   overtakenMs: number,
 ): Loss {

@@ -1,11 +1,11 @@
 // Selects the evidence that involves one record, and describes it.
-import type { EffectEntry, Evidence } from '../history/evidence.ts'
+import type { EffectEntry, EvidenceEntry } from '../history/evidence.ts'
 import {
   fetchesOf,
   generationOf,
   isSamePartition,
   logOffsetOf,
-  type Outcome,
+  type RequestOutcome,
   type ProduceEntry,
   type RequestEntry,
   type ResetEntry,
@@ -15,7 +15,7 @@ import { quote, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Delivered, Missing } from './delivery.ts'
 import type { RecordRequests } from '../../../failures/causes/index.ts'
-import { isGeneratedId, listGeneratedIds, type Target } from './target.ts'
+import { isGeneratedId, listGeneratedIds, type OutputTarget } from './target.ts'
 
 /** How many records are examined to learn what the application usually does. */
 export const SAMPLE_RECORDS = 100
@@ -30,7 +30,7 @@ export interface RecordHistory extends RecordRequests {
 
 /** An index of a run's evidence for one target. */
 export class EvidenceIndex {
-  readonly #evidence: readonly Evidence[]
+  readonly #evidence: readonly EvidenceEntry[]
   readonly #copies = new Map<string, Copy[]>()
   readonly #histories = new Map<Delivered, RecordHistory>()
   /** False if the IDs cannot be read in the Produce requests, as with an unknown schema. */
@@ -38,7 +38,7 @@ export class EvidenceIndex {
 
   constructor(
     { events, contents }: History,
-    target: Target,
+    target: OutputTarget,
     isOwn = (send: ProduceEntry, _id: string): boolean => target.covers(send.topic),
   ) {
     const sends = events.filter((entry) => entry.kind === 'produce')
@@ -135,7 +135,11 @@ export class EvidenceIndex {
   }
 
   /** The reset that skipped a record between its last delivery and its commit. */
-  #findReset(input: RecordPosition, fetch?: Evidence, commit?: Evidence): ResetEntry | undefined {
+  #findReset(
+    input: RecordPosition,
+    fetch?: EvidenceEntry,
+    commit?: EvidenceEntry,
+  ): ResetEntry | undefined {
     const evidence = this.#evidence
     // After a destruction, a commit of the former position can precede the reset.
     const end = generationOf(input.offset) > 0 ? undefined : commit
@@ -147,8 +151,8 @@ export class EvidenceIndex {
   }
 
   /** The lines of a timeline for the histories, which are given by record ID. */
-  describe(histories: ReadonlyMap<string, RecordHistory>): ReadonlyMap<Evidence, string> {
-    const texts = new Map<Evidence, string>()
+  describe(histories: ReadonlyMap<string, RecordHistory>): ReadonlyMap<EvidenceEntry, string> {
+    const texts = new Map<EvidenceEntry, string>()
     for (const [id, history] of histories) {
       const { fetches, abortedFetches, produces, commits, transactionEnds } = history
       if (history.reset !== undefined) texts.set(history.reset, describeReset(history.reset))
@@ -205,7 +209,7 @@ function hasId(text: string, id: string): boolean {
   return new RegExp(`(?<![\\dA-Za-z])${literal}(?![\\dA-Za-z])`).test(text)
 }
 
-function describeOutcome({ error, isDelivered }: Outcome, success: string): string {
+function describeOutcome({ error, isDelivered }: RequestOutcome, success: string): string {
   if (error === null) return 'no response'
   if (error !== 'NONE') return `rejected with ${error}`
   return isDelivered ? success : `${success}, but the response is lost`

@@ -1,16 +1,16 @@
 import { describeUnsupported } from '../history/clients.ts'
-import type { Evidence } from '../history/evidence.ts'
+import type { EvidenceEntry } from '../history/evidence.ts'
 import { quote } from '../record-id.ts'
 
 /** Lists the client settings in the application's requests that can lose or duplicate records. */
 export function findRiskySettings(
-  evidence: readonly Evidence[],
+  evidence: readonly EvidenceEntry[],
   choosesClientSettings = true,
 ): readonly string[] {
   return [...new Set(evidence.flatMap((entry) => riskOf(entry, choosesClientSettings) ?? []))]
 }
 
-function riskOf(entry: Evidence, choosesClientSettings: boolean): string | null {
+function riskOf(entry: EvidenceEntry, choosesClientSettings: boolean): string | null {
   if (entry.kind === 'unsupported') return `A ${describeUnsupported(entry)}`
   if (entry.kind === 'produce' && entry.acks !== -1) {
     return `The producer for ${quote(entry.topic)} uses acks=${entry.acks}, so a leader failure can lose acknowledged records`

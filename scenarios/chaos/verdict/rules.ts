@@ -1,10 +1,10 @@
 import type { History } from '../history/history.ts'
 import type { Scenario } from '../scenario.ts'
-import type { Target } from './target.ts'
+import type { OutputTarget } from './target.ts'
 
 /** What a history is judged against: the scenario's declarations, and the baseline's predictions. */
 export interface Rules {
-  readonly targets: readonly Target[]
+  readonly targets: readonly OutputTarget[]
   /** `finite` is a list of records, or the replay of a baseline's input. */
   readonly input: 'none' | 'finite' | 'unlimited'
   /** Whether the input has undecodable records, which count as a fault. */

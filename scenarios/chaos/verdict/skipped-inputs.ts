@@ -4,7 +4,7 @@ import { fetchesOf } from '../../../failures/history/journal/index.ts'
 import { attempt } from '../../../src/base/attempt.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { routesOf } from './compare-contents.ts'
-import { Findings, type Gap } from './findings.ts'
+import { HistoryFindings, type Gap } from './findings.ts'
 import { EvidenceIndex } from './record-history.ts'
 import type { Rules } from './rules.ts'
 
@@ -34,7 +34,7 @@ export const NO_SKIPS: Skips = { routes: [], isSilent: false, hasFetchedBeyondLo
 
 export function findSkips(history: History, rules: Rules, hasFetchedBeyondLog: boolean): Skips {
   // A run may have ended before its first reading, or because its inputs have no unique IDs.
-  const findings = attempt(() => new Findings(history, rules))
+  const findings = attempt(() => new HistoryFindings(history, rules))
   if (findings === null || rules.app === 'connectors') return NO_SKIPS
 
   const { deliveries, gaps } = findings

@@ -6,8 +6,8 @@ import type { Violation } from '../report.ts'
 import type { Missing } from './delivery.ts'
 import type { RecordHistory } from './record-history.ts'
 import type { Run } from './rules.ts'
-import type { Stage } from './stage.ts'
-import type { Target } from './target.ts'
+import type { PipelineStage } from './stage.ts'
+import type { OutputTarget } from './target.ts'
 
 const MAX_WRITES = 3
 const TABLE = /\b(?:from|join|into|update)\s+(?:\W?\w+\W?\.)?\W?(\w+)/g
@@ -27,7 +27,7 @@ export function findLastWrite({ produces, effects }: RecordHistory): Lines {
 }
 
 /** A write that never took place is known from the records that did arrive. */
-export function findLostWrites(record: Missing, stage: Stage, run: Run): Lines {
+export function findLostWrites(record: Missing, stage: PipelineStage, run: Run): Lines {
   const isInSink = stage.target.isSink && record.missing.includes(stage.target.place)
   const writes = isInSink ? listSinkWrites(record, stage) : listSends(record, stage, run)
   if (writes.length === 0) return {}
@@ -37,7 +37,7 @@ export function findLostWrites(record: Missing, stage: Stage, run: Run): Lines {
   return { lostWrites, ...(line !== undefined && { line }) }
 }
 
-function listSends(record: Missing, { index }: Stage, run: Run): readonly Write[] {
+function listSends(record: Missing, { index }: PipelineStage, run: Run): readonly Write[] {
   const own = index.historyOf(record).produces
 
   return record.missing.flatMap((topic) => {
@@ -51,7 +51,10 @@ function listSends(record: Missing, { index }: Stage, run: Run): readonly Write[
   })
 }
 
-function listSinkWrites(record: Missing, { index, delivered, target }: Stage): readonly Write[] {
+function listSinkWrites(
+  record: Missing,
+  { index, delivered, target }: PipelineStage,
+): readonly Write[] {
   const model = delivered.find(({ id }) => id !== record.id)
   if (model === undefined) return []
 
@@ -69,7 +72,7 @@ function listSinkWrites(record: Missing, { index, delivered, target }: Stage): r
 /** The writes that may reach the sink. Those to a table that its query reads take precedence. */
 function selectSinkWrites(
   effects: readonly EffectEntry[],
-  { comparison }: Target,
+  { comparison }: OutputTarget,
 ): readonly EffectEntry[] {
   const sink: object = Object('sink' in comparison && comparison.sink)
   const writes = effects.filter(({ isWrite }) => isWrite)

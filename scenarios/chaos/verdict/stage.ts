@@ -11,15 +11,15 @@ import type { ViolationKind } from '../report.ts'
 import { describePosition, type Delivered, type Delivery } from './delivery.ts'
 import { EvidenceIndex, SAMPLE_RECORDS, type Copy } from './record-history.ts'
 import type { Run } from './rules.ts'
-import { Target } from './target.ts'
+import { OutputTarget } from './target.ts'
 
 /** The records that reached a stage. Their inputs, outputs and requests are those of that stage. */
-export interface Stage extends Pick<Delivery, 'target' | 'lost' | 'delivered'> {
+export interface PipelineStage extends Pick<Delivery, 'target' | 'lost' | 'delivered'> {
   readonly index: EvidenceIndex
 }
 
 /** The stage of the first violation of this kind. Without intermediate topics, there is only one. */
-export function findStage(kind: ViolationKind, delivery: Delivery, run: Run): Stage {
+export function findStage(kind: ViolationKind, delivery: Delivery, run: Run): PipelineStage {
   const { target, lost, duplicated, reordered } = delivery
   const lists: Record<string, readonly Delivered[]> = { lost, duplicated, reordered }
   const record = lists[kind]?.[0]
@@ -96,7 +96,7 @@ class Route {
   }
 
   /** `from` is undefined for the stage that reads the input. */
-  stageBetween(from: string | undefined, to = this.#place): Stage {
+  stageBetween(from: string | undefined, to = this.#place): PipelineStage {
     const { target, lost, delivered } = this.#delivery
     const isLast = to === this.#place
     const arrivalOf = (id: string): Copy | undefined =>
@@ -127,7 +127,7 @@ class Route {
       .filter(({ missing }) => missing.includes(this.#place))
       .filter(({ id }) => this.copiesOf(id).at(-1)?.topic === from)
     return {
-      target: isLast ? target : new Target({ output: to, guarantee: 'at-least-once' }),
+      target: isLast ? target : new OutputTarget({ output: to, guarantee: 'at-least-once' }),
       lost: viewAll(lostHere).map((record) => ({ ...record, missing: [to] })),
       delivered: viewAll(delivered).filter(({ outputs }) => outputs.length > 0),
       index: new EvidenceIndex(this.#run, target, isOwn),

@@ -17,7 +17,11 @@ import { quote } from '../record-id.ts'
 import { REMEDIES } from './remedies.ts'
 import type { Run } from './rules.ts'
 import { fits } from '../../../failures/causes/rule.ts'
-import { LAG_PATTERNS, STALLED_APPLICATION, type Stall } from '../../../failures/causes/index.ts'
+import {
+  LAG_PATTERNS,
+  STALLED_APPLICATION,
+  type ApplicationStall,
+} from '../../../failures/causes/index.ts'
 import { foldOutput } from '../app/fold-output.ts'
 
 const MAX_PARTITIONS = 12
@@ -119,7 +123,7 @@ function subjectOf(
   run: Run,
   { partitions }: StallReport,
   end: TimeoutEntry | CrashLoopEntry,
-): Stall {
+): ApplicationStall {
   const inputs = [...run.contents.inputs, ...run.contents.extras.map(({ item }) => item)]
   const faults = run.faults.filter(hasFired).map(({ fault }) => String(fault.fault))
   const starts = eventsOf(run, 'process').filter(({ change }) => change === 'started')

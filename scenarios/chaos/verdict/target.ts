@@ -11,7 +11,7 @@ const ID_AS_NUMBER = /(?<=(?<!\d)0{0,8})[1-9]\d{7,9}(?!\d)/g
 const ID_AS_WORD = /(?<![\da-z])[1-9]\d{7,9}(?![\da-z])/gi
 
 /** An output, with only the fields that are compared. */
-export interface Output {
+export interface ComparedOutput {
   readonly topic: string
   readonly fields: Fields
 }
@@ -22,7 +22,7 @@ export interface OutputModel {
   /** The other topics that had records, and those that had records beside the named output. */
   readonly sideTopics: readonly string[]
   /** Undefined for an input that the baseline does not cover. */
-  readonly expected: (id: string) => readonly Output[] | undefined
+  readonly expected: (id: string) => readonly ComparedOutput[] | undefined
   /** Whether this very input was in the baseline, as it can be in a simulation. */
   readonly hasSeen?: (id: string) => boolean
   readonly isCompared: (field: string) => boolean
@@ -71,7 +71,7 @@ export interface TargetOptions {
   readonly aliases?: ReadonlyMap<string, string>
 }
 
-export class Target {
+export class OutputTarget {
   readonly comparison: Comparison
   /** The output topic, `*`, or the name of the sink. */
   readonly place: string
@@ -123,7 +123,7 @@ export class Target {
   }
 
   /** The outputs that an input must have. */
-  expected(id: string): readonly Output[] {
+  expected(id: string): readonly ComparedOutput[] {
     const places = this.#options.tracker?.placesOf(id, this.place) ?? [this.place]
     return this.model?.expected(id) ?? places.map((topic) => ({ topic, fields: new Map() }))
   }

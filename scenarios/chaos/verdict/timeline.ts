@@ -1,5 +1,5 @@
 // Selects the faults and cluster events that belong beside a record's requests.
-import type { ActionEntry, Evidence } from '../history/evidence.ts'
+import type { ActionEntry, EvidenceEntry } from '../history/evidence.ts'
 import type { FaultRecord } from '../history/fault-record.ts'
 import { isSamePartition } from '../../../failures/history/journal/index.ts'
 import type { TimelineEntry, Violation } from '../report.ts'
@@ -29,10 +29,10 @@ export interface TimelineOptions {
 }
 
 export class FaultHistory {
-  readonly #events: readonly Evidence[]
+  readonly #events: readonly EvidenceEntry[]
   readonly #episodes: readonly Episode[]
 
-  constructor(events: readonly Evidence[], faults: readonly FaultRecord[]) {
+  constructor(events: readonly EvidenceEntry[], faults: readonly FaultRecord[]) {
     const actions = events.filter((entry) => entry.kind === 'action')
     this.#events = events
     this.#episodes = faults.flatMap((fault) => episodesOf(fault, actions))
@@ -47,7 +47,7 @@ export class FaultHistory {
   }
 
   /** `texts` describes the record's own events. */
-  timelineOf(texts: ReadonlyMap<Evidence, string>, options: TimelineOptions): Timeline {
+  timelineOf(texts: ReadonlyMap<EvidenceEntry, string>, options: TimelineOptions): Timeline {
     const { culprit, calls = [] } = options
     const own = [...texts.keys()]
     const times = [...own, ...calls].flatMap((entry) =>
@@ -62,7 +62,7 @@ export class FaultHistory {
     else if (episodes.length === 0) episodes = this.#during(fromMs, this.#loggedBy(toMs))
 
     const untilMs = Math.max(toMs, ...episodes.map((each) => each.toMs))
-    const isContext = (entry: Evidence): boolean => {
+    const isContext = (entry: EvidenceEntry): boolean => {
       if (entry.kind === 'log')
         return entry.atMs >= fromMs && entry.atMs <= untilMs && concernsOutput(own, entry)
       if (entry.kind !== 'action') return false
@@ -83,7 +83,7 @@ export class FaultHistory {
   }
 
   /** A send to a former leader goes back to the election that the client had not yet noticed. */
-  #findStartMs(own: readonly Evidence[], firstMs: number): number {
+  #findStartMs(own: readonly EvidenceEntry[], firstMs: number): number {
     const send = own.find((each) => each.kind === 'produce')
     if (send?.error !== 'NOT_LEADER_OR_FOLLOWER') return firstMs
 
@@ -100,7 +100,7 @@ export class FaultHistory {
 
   /** A record is lost after its last request if the process or the leader that holds it ends. */
   #findEndMs(
-    own: readonly Evidence[],
+    own: readonly EvidenceEntry[],
     fromMs: number,
     lastMs: number,
     { heldIn, overtakenMs = Infinity }: TimelineOptions,
@@ -163,7 +163,7 @@ function episodesOf(
   }))
 }
 
-function concernsOutput(own: readonly Evidence[], entry: Evidence): boolean {
+function concernsOutput(own: readonly EvidenceEntry[], entry: EvidenceEntry): boolean {
   return (
     entry.kind === 'log' &&
     own.some((each) => each.kind === 'produce' && isSamePartition(each, entry))

@@ -1,6 +1,6 @@
 // Finds the step of the schedule at which an aggregate went wrong, and what happened in it.
 import { keyOf, type TopicPartition } from '../../../src/base/topic-partition.ts'
-import type { Evidence } from '../history/evidence.ts'
+import type { EvidenceEntry } from '../history/evidence.ts'
 import {
   fetchesOf,
   findRefetches,
@@ -19,13 +19,13 @@ import {
 } from '../../../failures/causes/index.ts'
 import { fieldsOf } from './record-fields.ts'
 import { describeReset } from './record-history.ts'
-import type { Target } from './target.ts'
+import type { OutputTarget } from './target.ts'
 import { shorten, type Timeline } from './timeline.ts'
 
 /** The faults between two readings, and the events up to the next fault. */
 interface Period {
   readonly faults: Set<number>
-  readonly events: Evidence[]
+  readonly events: EvidenceEntry[]
 }
 
 /** How the values after a period compare with the baseline's values for the same input. */
@@ -37,7 +37,7 @@ type Sign = TimelineEntry & AggregateRule
 /** Returns null if neither the values nor the requests single out a step. */
 export function findWrongStep(
   history: History,
-  target: Target,
+  target: OutputTarget,
   outputs: readonly Item[],
 ): (Timeline & { readonly step: WrongStep; readonly causes: readonly Cause[] }) | null {
   const periods = dividePeriods(history)
@@ -108,7 +108,7 @@ function dividePeriods({ events }: History): readonly Period[] {
 function compareAfterEach(
   periods: readonly Period[],
   { contents }: History,
-  target: Target,
+  target: OutputTarget,
   outputs: readonly Item[],
 ): readonly Standing[] {
   const sample = target.model?.sample
@@ -128,7 +128,7 @@ function compareAfterEach(
 
   const fetched = new Map<string, number>()
   const written = new Map<string, number>()
-  const note = (entry: Evidence): void => {
+  const note = (entry: EvidenceEntry): void => {
     if (entry.kind === 'fetch') advance(fetched, entry, entry.to + 1)
     if (entry.kind === 'produce' && entry.baseOffset >= 0)
       advance(written, entry, entry.baseOffset + entry.records.length)
@@ -181,7 +181,7 @@ function signsOf(
   }
 
   const signs: Sign[] = []
-  const add = ({ atMs }: Evidence, facts: Partial<Incident>, text: string): void => {
+  const add = ({ atMs }: EvidenceEntry, facts: Partial<Incident>, text: string): void => {
     const incident = { ...circumstances, ...facts }
     const row = WRONG_AGGREGATE.find((each) => fits(each, incident))
     if (row !== undefined) signs.push({ ...row, atMs, text })

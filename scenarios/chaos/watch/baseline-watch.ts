@@ -17,7 +17,7 @@ import {
   isAggregate,
   isUniform,
   primaryOf,
-  type Observation,
+  type BaselineObservation,
 } from '../verdict/baseline-model.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { isConsumed } from '../verdict/findings.ts'
@@ -117,7 +117,7 @@ export class BaselineWatch {
 
   /** Markers tell a filter from a delay, and make a filter commit past the records that it skipped. */
   async #isComplete(
-    observations: readonly Observation[],
+    observations: readonly BaselineObservation[],
     isCommitted: boolean,
     quietMs: number,
   ): Promise<boolean> {
@@ -139,7 +139,7 @@ export class BaselineWatch {
     return false
   }
 
-  async #mark(observations: readonly Observation[]): Promise<void> {
+  async #mark(observations: readonly BaselineObservation[]): Promise<void> {
     const { history, source, feed, isList } = this.#options
     this.#sample = history.contents
     if (feed === null) return source.mark(MARKERS)
@@ -158,7 +158,7 @@ export class BaselineWatch {
     )
   }
 
-  #haveMarkersArrived(observations: readonly Observation[]): boolean {
+  #haveMarkersArrived(observations: readonly BaselineObservation[]): boolean {
     return observations.every(({ outputs }, index) => {
       const known = new Set(outputs)
       const all = this.#options.history.contents.outputs[index] ?? []
@@ -168,7 +168,7 @@ export class BaselineWatch {
   }
 
   /** Leaves out the markers and their outputs. */
-  #observe(): readonly Observation[] {
+  #observe(): readonly BaselineObservation[] {
     const { history, rules } = this.#options
     const { contents } = history
     const sample = this.#sample ?? contents
@@ -193,7 +193,7 @@ export class BaselineWatch {
 }
 
 /** Changes with progress, but not with a heartbeat or with an aggregate that is written again. */
-function describeOutputs(observation: Observation): string {
+function describeOutputs(observation: BaselineObservation): string {
   const { target, inputs, outputs } = observation
   if (isAggregate(observation)) {
     return [...finalsOf(target, outputs).values()].map(({ item }) => textOf(item.bytes)).join()

@@ -1,13 +1,13 @@
 // Waits for the application to work again after a fault, and notices when it does not.
 import type { Source } from '../input/source.ts'
-import type { Progress } from './progress.ts'
+import type { ApplicationProgress } from './progress.ts'
 import { QuietTimer } from './quiet-timer.ts'
 import type { Item } from '../record-id.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Application } from '../app/application.ts'
 import { COMMIT_MS } from './completion.ts'
 
-export interface Stall {
+export interface CatchUpStall {
   readonly quietMs: number
   /** The instance whose consumer has stopped, if there is one. */
   readonly silent: string | null
@@ -15,7 +15,7 @@ export interface Stall {
 
 export interface CatchUpOptions {
   readonly clock: RunClock
-  readonly progress: Progress
+  readonly progress: ApplicationProgress
   readonly source: Source
   readonly app: Application
   /** Whether the input is a list, so that no later record may follow one that is missing. */
@@ -29,7 +29,7 @@ export interface CatchUpOptions {
 
 export class CatchUp {
   /** The first stall that `wait` has found. */
-  stall: Stall | null = null
+  stall: CatchUpStall | null = null
   readonly #options: CatchUpOptions
 
   constructor(options: CatchUpOptions) {
@@ -37,7 +37,7 @@ export class CatchUp {
   }
 
   /** Waits until the application has stalled, or a new input of each partition has taken its usual route. */
-  async wait(): Promise<Stall | null> {
+  async wait(): Promise<CatchUpStall | null> {
     const stall = this.stall ?? (await this.#follow(Infinity))
     if (stall === null) await this.#awaitGaps()
     return (this.stall ??= stall)
@@ -48,7 +48,7 @@ export class CatchUp {
     await this.#follow(limitMs)
   }
 
-  async #follow(limitMs: number): Promise<Stall | null> {
+  async #follow(limitMs: number): Promise<CatchUpStall | null> {
     const { clock, source, app, timeoutMs, silenceMs, lastFetchMs, onWaiting } = this.#options
     const startedMs = clock.nowMs()
     const known = source.items.length

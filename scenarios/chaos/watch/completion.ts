@@ -13,7 +13,7 @@ import { quote } from '../record-id.ts'
 import type { ScenarioStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import { findUncommitted, needsCommits } from '../verdict/completeness.ts'
-import { Findings, precedes, type Gap } from '../verdict/findings.ts'
+import { HistoryFindings, precedes, type Gap } from '../verdict/findings.ts'
 import {
   canRestart,
   endsWithRestart,
@@ -67,7 +67,7 @@ export class Completion {
   async check(mayRestart: boolean): Promise<boolean> {
     const { rules, patienceMs } = this.#options
     const first = await this.#read()
-    const hasSuspects = ({ gaps }: Findings): boolean =>
+    const hasSuspects = ({ gaps }: HistoryFindings): boolean =>
       gaps.some((gap) => isSuspect(gap) && isDue(gap, first.last))
     if (first.hasViolation || !mayRestart || !canRestart(rules) || !hasSuspects(first)) {
       return !first.hasViolation
@@ -203,7 +203,11 @@ export class Completion {
   }
 
   /** Returns whether every route is confirmed. Otherwise it sends the markers that may confirm them. */
-  async #keepMarking(findings: Findings, since: Reading, mayLoseMarkers = false): Promise<boolean> {
+  async #keepMarking(
+    findings: HistoryFindings,
+    since: Reading,
+    mayLoseMarkers = false,
+  ): Promise<boolean> {
     const { clock, rules, patienceMs } = this.#options
     const routes = findings.findUnconfirmed(since)
     const waitedMs = clock.nowMs() - this.#markedMs
@@ -260,7 +264,7 @@ export class Completion {
   /** Takes readings until `step` returns true, the run has a result, or nothing changes for `limitMs`. */
   async #wait(
     limitMs: number,
-    step: (findings: Findings, quietMs: number) => StepResult | Promise<StepResult>,
+    step: (findings: HistoryFindings, quietMs: number) => StepResult | Promise<StepResult>,
   ): Promise<'done' | 'ended' | 'expired'> {
     const { clock, app, log } = this.#options
     const timer = new QuietTimer(clock, (text) => log(text, { kind: 'waiting' }))
@@ -285,10 +289,10 @@ export class Completion {
     }
   }
 
-  async #read(): Promise<Findings> {
+  async #read(): Promise<HistoryFindings> {
     const { reader, history, rules } = this.#options
     await reader.read()
-    return new Findings(history, rules)
+    return new HistoryFindings(history, rules)
   }
 
   async #mark(): Promise<void> {
@@ -332,7 +336,7 @@ function isDue({ record }: Gap, reading: Reading): boolean {
 
 /** Duplicates and later markers are not progress, or an application in a loop would never time out. */
 function describeProgress(
-  { gaps, wrongValues, last, required }: Findings,
+  { gaps, wrongValues, last, required }: HistoryFindings,
   horizon: Reading,
 ): string {
   const topic = required[0]?.topic ?? ''

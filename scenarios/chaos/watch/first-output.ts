@@ -8,9 +8,9 @@ import { textOf } from '../../../failures/history/records/record-text.ts'
 import type { RunClock } from '../run-clock.ts'
 import { compareContents } from '../verdict/compare-contents.ts'
 import type { Rules } from '../verdict/rules.ts'
-import type { Target } from '../verdict/target.ts'
+import type { OutputTarget } from '../verdict/target.ts'
 import type { Outputs } from './outputs.ts'
-import type { Reader } from './reader.ts'
+import type { OutputReader } from './reader.ts'
 
 const POLL_MS = 100
 /** How long an output may have only records that match no input. */
@@ -21,7 +21,7 @@ export interface FirstOutputOptions {
   readonly history: History
   readonly rules: Rules
   readonly app: Application
-  readonly reader: Reader
+  readonly reader: OutputReader
   readonly outputs: Outputs
   readonly timeoutMs: number
 }
@@ -57,7 +57,7 @@ export async function awaitFirstOutput(options: FirstOutputOptions, hint: string
   }
 }
 
-export function mismatchError(target: Target, [sample]: readonly Item[]): ConfigError {
+export function mismatchError(target: OutputTarget, [sample]: readonly Item[]): ConfigError {
   const text = textOf(sample?.keyBytes ?? null)
   const key = text === null ? 'no key' : `the ${target.isSink ? 'ID' : 'key'} ${quote(text)}`
   return new ConfigError(

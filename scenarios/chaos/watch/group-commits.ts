@@ -1,11 +1,11 @@
-import type { CommitEntry, Outcome } from '../../../failures/history/journal/index.ts'
+import type { CommitEntry, RequestOutcome } from '../../../failures/history/journal/index.ts'
 import type { RecordPosition } from '../report.ts'
 
 interface Commit {
   readonly offset: number
   /** The offset before it, which is all that the application knows until `outcome` is delivered. */
   readonly previous: number
-  readonly outcome: Outcome
+  readonly outcome: RequestOutcome
   /** The records that a share group has acknowledged. `offset` is then their number. */
   readonly acknowledged: Set<number>
 }
@@ -39,7 +39,7 @@ export class GroupCommits {
   }
 
   /** `outcome` is that of the request which made the commit final. */
-  add(entry: CommitEntry, outcome: Outcome): void {
+  add(entry: CommitEntry, outcome: RequestOutcome): void {
     const commits = this.subscribe(entry.group, entry.topic)
     const { offset: previous = 0, acknowledged = new Set<number>() } =
       commits.get(entry.partition) ?? {}

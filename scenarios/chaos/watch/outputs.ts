@@ -7,7 +7,7 @@ import { isNotCreatedYet, openSink, type OpenSink, type SinkRow } from '../exter
 import { externalItem, quote, type Item } from '../record-id.ts'
 import { comparisonsOf, SINK_URL } from '../scenario-fields.ts'
 import type { DeliveryExpectation, Scenario } from '../scenario.ts'
-import { Target, type TargetOptions } from '../verdict/target.ts'
+import { OutputTarget, type TargetOptions } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
 import { RESET_STATE, SetupError } from '../setup/command-change.ts'
 
@@ -18,17 +18,17 @@ export interface OutputsOptions {
 }
 
 export class Outputs {
-  readonly targets: Target[] = []
+  readonly targets: OutputTarget[] = []
   /** By the name of the variable that has their address. */
   readonly proxies = new Map<string, DependencyProxy>()
   /** The HTTP sink, if there is one. */
   endpoint: OpenSink['http'] = null
   readonly #options: OutputsOptions
-  readonly #sinks = new Map<Target, OpenSink>()
+  readonly #sinks = new Map<OutputTarget, OpenSink>()
   /** The IDs that each sink had before the run. */
-  readonly #earlier = new Map<Target, ReadonlySet<string>>()
+  readonly #earlier = new Map<OutputTarget, ReadonlySet<string>>()
   /** Why a sink has been read as empty. */
-  readonly #problems = new Map<Target, string>()
+  readonly #problems = new Map<OutputTarget, string>()
   #isClosed = false
 
   /** The caller must call `close`, even if `open` fails. */
@@ -59,7 +59,10 @@ export class Outputs {
       }
       for (const [index, expectation] of comparisonsOf(scenario).entries()) {
         const sink = 'sink' in expectation ? await openSink(expectation.sink, context) : undefined
-        await this.add(new Target(expectation, { ...optionsOf(index), sinkName: sink?.name }), sink)
+        await this.add(
+          new OutputTarget(expectation, { ...optionsOf(index), sinkName: sink?.name }),
+          sink,
+        )
         if (!sink?.http || !('sink' in expectation) || !('http' in expectation.sink)) continue
 
         this.endpoint = sink.http
@@ -72,7 +75,7 @@ export class Outputs {
   }
 
   /** Reads the sink once, to tell its earlier rows from those of the run. */
-  async add(target: Target, sink?: OpenSink): Promise<void> {
+  async add(target: OutputTarget, sink?: OpenSink): Promise<void> {
     this.targets.push(target)
     if (sink === undefined) return
 
@@ -88,7 +91,7 @@ export class Outputs {
   }
 
   /** Throws `ConfigError` if a row from before the run could hide the loss of one of these inputs. */
-  assertFresh(target: Target, inputs: readonly Item[]): void {
+  assertFresh(target: OutputTarget, inputs: readonly Item[]): void {
     const earlier = this.#earlier.get(target)
     if (earlier === undefined || earlier.size === 0) return
     const ids = inputs.map((item) => target.inputId(item) ?? '')
@@ -102,7 +105,7 @@ export class Outputs {
   }
 
   /** Says why a sink may seem empty although the application has written to it. */
-  explainEmpty(target: Target): string | null {
+  explainEmpty(target: OutputTarget): string | null {
     const hasEarlier = (this.#earlier.get(target)?.size ?? 0) > 0
     const stale = 'the IDs that it had before the run are ignored; empty it with --setup'
     return this.#problems.get(target) ?? (hasEarlier ? stale : null)
@@ -110,7 +113,7 @@ export class Outputs {
 
   /** Reads the topic of a target, and those of the `written` topics that it covers. */
   async readTopics(
-    target: Target,
+    target: OutputTarget,
     written: readonly string[],
     held: HeldRecords,
   ): Promise<readonly Item[]> {
@@ -126,7 +129,7 @@ export class Outputs {
   }
 
   /** Leaves out the rows that are older than the run. */
-  async readSink(target: Target, held = new HeldRecords()): Promise<readonly Item[]> {
+  async readSink(target: OutputTarget, held = new HeldRecords()): Promise<readonly Item[]> {
     const sink = this.#sinks.get(target)
     if (sink === undefined) return []
     const earlier = this.#earlier.get(target)
@@ -135,7 +138,7 @@ export class Outputs {
     )
   }
 
-  async #readRows(target: Target, sink: OpenSink): Promise<readonly SinkRow[]> {
+  async #readRows(target: OutputTarget, sink: OpenSink): Promise<readonly SinkRow[]> {
     try {
       const rows = await sink.read()
       this.#problems.delete(target)

@@ -6,7 +6,7 @@ import {
   Generations,
   type CommitEntry,
   type EndTxnEntry,
-  type Outcome,
+  type RequestOutcome,
   type ProduceEntry,
 } from '../../../failures/history/journal/index.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
@@ -15,7 +15,7 @@ import type { Item } from '../record-id.ts'
 import { textOf } from '../../../failures/history/records/record-text.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Traffic } from './traffic.ts'
-import type { Target } from '../verdict/target.ts'
+import type { OutputTarget } from '../verdict/target.ts'
 import type { Source } from '../input/source.ts'
 import { GroupCommits } from './group-commits.ts'
 
@@ -27,17 +27,17 @@ type Write = ProduceEntry | CommitEntry
 
 /** The outputs that an input needs in one topic or sink. */
 interface Need {
-  readonly target: Target
+  readonly target: OutputTarget
   readonly id: string
   readonly counts: Counts
   readonly copies: number
   readonly isSink: boolean
 }
 
-export class Progress {
+export class ApplicationProgress {
   readonly #traffic: Pick<Traffic, 'evidence' | 'fetched'>
   readonly #outputs: Outputs
-  readonly #stored = new Map<Target, Map<string, Counts>>()
+  readonly #stored = new Map<OutputTarget, Map<string, Counts>>()
   readonly #needs = new WeakMap<Item, readonly Need[]>()
   readonly #ids = new WeakMap<Item, readonly (string | null)[]>()
   /** The last record that was fetched from each partition. */
@@ -46,7 +46,7 @@ export class Progress {
   readonly #generations = new Generations()
   /** What had been fetched when an aggregate last changed. */
   #aggregated = new Map<string, RecordPosition>()
-  readonly #lastRows = new Map<Target, string>()
+  readonly #lastRows = new Map<OutputTarget, string>()
   /** The writes of open transactions, by producer ID. */
   readonly #transactions = new Map<number, Write[]>()
   /** The last record that the application wrote to each partition. */
@@ -230,7 +230,7 @@ export class Progress {
       this.#fetched.set(topicPartitionKey(last.topic, last.partition), last)
   }
 
-  #noteRows(target: Target, rows: readonly Item[]): void {
+  #noteRows(target: OutputTarget, rows: readonly Item[]): void {
     const values = rows.map(({ bytes }) => textOf(bytes)).join('\n')
     if (values !== this.#lastRows.get(target)) this.#aggregated = new Map(this.#fetched)
     this.#lastRows.set(target, values)
@@ -247,7 +247,7 @@ export class Progress {
     this.#transactions.delete(producerId)
   }
 
-  #apply(entry: Write, outcome: Outcome): void {
+  #apply(entry: Write, outcome: RequestOutcome): void {
     if (entry.kind === 'commit') return this.#commits.add(entry, outcome)
     this.#notePositions(entry)
     this.#store(entry)
@@ -277,7 +277,7 @@ export class Progress {
     }
   }
 
-  #countsOf(target: Target, place: string): Counts {
+  #countsOf(target: OutputTarget, place: string): Counts {
     const places = getOrInsert(this.#stored, target, () => new Map())
     return getOrInsert(places, place, () => new Map())
   }

@@ -15,10 +15,10 @@ import { describePosition } from '../verdict/delivery.ts'
 import { isCommitted, precedes } from '../verdict/findings.ts'
 import { findLeftovers } from '../verdict/leftovers.ts'
 import type { Rules } from '../verdict/rules.ts'
-import type { Target } from '../verdict/target.ts'
+import type { OutputTarget } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
 import type { Outputs } from './outputs.ts'
-import type { Progress } from './progress.ts'
+import type { ApplicationProgress } from './progress.ts'
 import type { RunClock } from '../run-clock.ts'
 import { schemaIdsOf } from '../../../failures/history/records/record-decoder.ts'
 
@@ -28,14 +28,14 @@ export interface ReaderOptions {
   readonly history: Recorder
   readonly rules: Rules
   readonly outputs: Outputs
-  readonly progress: Progress
+  readonly progress: ApplicationProgress
   readonly source: Source
   /** The source, if it is a topic. */
   readonly feed: InputFeed | null
   readonly timeoutMs: number
 }
 
-export class Reader {
+export class OutputReader {
   readonly #options: ReaderOptions
   /** Every input so far, by position. Retention and compaction can remove one from the log. */
   readonly #inputs = new Map<string, Item>()
@@ -134,7 +134,7 @@ export class Reader {
       )
 
     const held = new HeldRecords(this.#options.clock.signal)
-    const readTarget = async (target: Target, index: number): Promise<readonly Item[]> => [
+    const readTarget = async (target: OutputTarget, index: number): Promise<readonly Item[]> => [
       ...(await outputs
         .readSink(target, held)
         .catch((error: unknown) => this.#keepRows(index, error))),

@@ -23,7 +23,7 @@ import {
   type OpenRequest,
 } from '../../../failures/history/journal/index.ts'
 import { budget, tooLarge } from '../../../src/real/memory-budget.ts'
-import type { Evidence } from '../history/evidence.ts'
+import type { EvidenceEntry } from '../history/evidence.ts'
 import type { ObservedUse, UnsupportedRequest } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { FaultTiming, RequestName } from '../scenario.ts'
@@ -70,7 +70,7 @@ type Decision = 'drop' | undefined
 /** Watches the application's requests and the cluster's events, for evidence and for triggers. */
 export class Traffic {
   /** The events of the run's history. */
-  readonly evidence: Evidence[]
+  readonly evidence: EvidenceEntry[]
   /** The topics that the application has produced to, and fetched from. */
   readonly written = new Set<string>()
   readonly fetched = new Set<string>()
@@ -95,7 +95,7 @@ export class Traffic {
   /** How many events `#freezeIfGivenUp` has seen. */
   #scanned = 0
 
-  constructor(clock: RunClock, evidence: Evidence[], generations?: Generations) {
+  constructor(clock: RunClock, evidence: EvidenceEntry[], generations?: Generations) {
     this.evidence = evidence
     this.#clock = clock
     this.#throttle = new LoopThrottle(clock)

@@ -14,14 +14,14 @@ import type {
   ConnectionHandler,
   Network,
 } from '../../../src/ports/network.ts'
-import type { Program } from '../modules/program.ts'
+import type { CompiledService } from '../modules/program.ts'
 import type { SourceLine } from '../runtime.ts'
 
 /** The most that `getCallSites` allows. */
 const MAX_FRAMES = 200
 const MAX_CALLERS = 2
 
-type Locator = Pick<Program, 'locate'>
+type Locator = Pick<CompiledService, 'locate'>
 
 interface Frame {
   readonly site: SourceLine

@@ -1,6 +1,6 @@
 // Interrupts the main thread when it computes for too long without finishing an event.
 import { Worker } from 'node:worker_threads'
-import type { Program } from '../modules/program.ts'
+import type { CompiledService } from '../modules/program.ts'
 import { runOutside } from '../process/context.ts'
 import type { SourceLine } from '../runtime.ts'
 import { siteOfStack } from './call-sites.ts'
@@ -8,7 +8,7 @@ import { siteOfStack } from './call-sites.ts'
 export interface LoopWatchdogOptions {
   /** The CPU time that the process may use between two beats. */
   readonly limitMs: number
-  readonly program: Pick<Program, 'locate'>
+  readonly program: Pick<CompiledService, 'locate'>
   /** Called once, on top of the loop's stack. The loop continues if this returns. */
   onLoop(site: SourceLine | null): void
 }

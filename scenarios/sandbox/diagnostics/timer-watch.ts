@@ -1,7 +1,7 @@
 // Follows the timers of a service, any of which may write an output when it fires.
 import { getCallSites } from 'node:util'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
-import type { Program } from '../modules/program.ts'
+import type { CompiledService } from '../modules/program.ts'
 import { currentProcess } from '../process/context.ts'
 import type { SourceLine } from '../runtime.ts'
 import { override, siteOfStack } from './call-sites.ts'
@@ -29,7 +29,7 @@ interface Pending extends Origin, ServiceTimer {
 }
 
 export class TimerWatch {
-  readonly #program: Pick<Program, 'locate'>
+  readonly #program: Pick<CompiledService, 'locate'>
   readonly #nowMs: () => number
   readonly #limitMs: number
   readonly #pending = new Map<Timer, Pending>()
@@ -42,7 +42,7 @@ export class TimerWatch {
   #endedMs = -Infinity
 
   /** The wait lasts for at most `limitMs`. */
-  constructor(program: Pick<Program, 'locate'>, nowMs: () => number, limitMs: number) {
+  constructor(program: Pick<CompiledService, 'locate'>, nowMs: () => number, limitMs: number) {
     this.#program = program
     this.#nowMs = nowMs
     this.#limitMs = limitMs

@@ -1,9 +1,9 @@
 // One process's file descriptors and the system calls on them.
 import { constants } from 'node:fs'
 import { StringDecoder } from 'node:string_decoder'
-import { invalidType, systemError, type Call } from './fs-errors.ts'
+import { invalidType, systemError, type SystemCall } from './fs-errors.ts'
 import { sizeOf, type Inode } from './inode.ts'
-import type { Located, Namespace } from './namespace.ts'
+import type { Located, FileNamespace } from './namespace.ts'
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDWR, O_TRUNC, O_WRONLY } = constants
 const { R_OK, W_OK } = constants
@@ -18,11 +18,11 @@ interface OpenFile extends Located {
 }
 
 export class Descriptors {
-  readonly #namespace: Namespace
+  readonly #namespace: FileNamespace
   readonly #files = new Map<number, OpenFile>()
   readonly #outputDecoder = new StringDecoder()
 
-  constructor(namespace: Namespace) {
+  constructor(namespace: FileNamespace) {
     this.#namespace = namespace
 
     for (const [fd, name] of ['stdin', 'stdout', 'stderr'].entries()) {
@@ -40,7 +40,12 @@ export class Descriptors {
     return file
   }
 
-  open(path: string, flags: number, mode = 0o666, call: Call = { syscall: 'open', path }): number {
+  open(
+    path: string,
+    flags: number,
+    mode = 0o666,
+    call: SystemCall = { syscall: 'open', path },
+  ): number {
     const namespace = this.#namespace
     const entry = namespace.locate(path, call, (flags & (O_EXCL | O_NOFOLLOW)) === 0)
     let { inode } = entry
@@ -147,7 +152,7 @@ export class Descriptors {
     this.#resize(file, Math.max(0, size), call)
   }
 
-  #resize({ path, inode }: Located, size: number, call: Call): void {
+  #resize({ path, inode }: Located, size: number, call: SystemCall): void {
     if (inode.kind !== 'file') return
 
     this.#namespace.beforeChange('truncate', path, call)
@@ -155,7 +160,7 @@ export class Descriptors {
     this.#namespace.overlay.update(inode, this.#namespace.nowMs)
   }
 
-  #checkOpen(inode: Inode, flags: number, call: Call): void {
+  #checkOpen(inode: Inode, flags: number, call: SystemCall): void {
     if (flags & O_CREAT && flags & O_EXCL) throw systemError('EEXIST', call)
     if (inode.kind === 'symlink') throw systemError('ELOOP', call)
     if (inode.kind === 'directory' && accessOf(flags) !== R_OK) throw systemError('EISDIR', call)

@@ -7,10 +7,10 @@ import { Descriptors } from './descriptors.ts'
 import { createFsModule, type FsModule } from './fs-module.ts'
 import { createLmdbModule } from './lmdb-module.ts'
 import { mirrorDirectory } from './mirror.ts'
-import { Namespace } from './namespace.ts'
+import { FileNamespace } from './namespace.ts'
 import { Overlay } from './overlay.ts'
 import { adaptSqliteAddon, type SqliteAddon } from './sqlite-addon.ts'
-import { Connections, type SqliteConnection } from './sqlite-connection.ts'
+import { SqliteConnections, type SqliteConnection } from './sqlite-connection.ts'
 import { queryCommitted, type QueryResult } from './sqlite-files.ts'
 import { createSqliteModule } from './sqlite-module.ts'
 
@@ -25,9 +25,9 @@ export class FileSystem {
 
   /** Each process has its own module objects, because libraries such as graceful-fs patch them. */
   modulesFor(runtime: Runtime): Factories {
-    const namespace = new Namespace(this.#overlay, runtime)
+    const namespace = new FileNamespace(this.#overlay, runtime)
     const descriptors = new Descriptors(namespace)
-    const connections = new Connections(this.#overlay, runtime, this.#connections)
+    const connections = new SqliteConnections(this.#overlay, runtime, this.#connections)
     let fs: FsModule | undefined
     const loadFs = (): FsModule => (fs ??= createFsModule(namespace, descriptors))
     const tryLock = (fd: number, ...range: unknown[]): boolean =>

@@ -3,13 +3,13 @@ import { inspect } from 'node:util'
 import { codedError, SYSTEM_ERRORS } from '../coded-errors.ts'
 
 /** The system call that an error names, with the paths as the service wrote them. */
-export interface Call {
+export interface SystemCall {
   readonly syscall: string
   readonly path?: string
   readonly dest?: string
 }
 
-export function systemError(code: string, call: Call): Error {
+export function systemError(code: string, call: SystemCall): Error {
   const known = SYSTEM_ERRORS.get(code)
 
   const path = call.path === undefined ? '' : ` '${call.path}'`

@@ -10,7 +10,7 @@ import { FileHandle, type PromiseForms, type StreamFactories } from './file-hand
 import { createStreams } from './file-streams.ts'
 import { toOptions, toPath } from './fs-arguments.ts'
 import { invalidType } from './fs-errors.ts'
-import type { Namespace } from './namespace.ts'
+import type { FileNamespace } from './namespace.ts'
 import { runAsPromise, runLater, runNow, type Callback } from './operation-runner.ts'
 import {
   descriptorOperations,
@@ -36,7 +36,7 @@ const TRANSFER_RESULTS: Readonly<Record<string, readonly [string, string]>> = {
   writev: ['bytesWritten', 'buffers'],
 }
 
-export function createFsModule(namespace: Namespace, descriptors: Descriptors): FsModule {
+export function createFsModule(namespace: FileNamespace, descriptors: Descriptors): FsModule {
   const { runtime } = namespace
   const trees = new TreeOperations(namespace, descriptors)
   const { F_OK, R_OK, W_OK, X_OK } = realFs.constants
@@ -140,7 +140,7 @@ function iterableForm(forms: PromiseForms, name: string, flag: string): PromiseF
   }
 }
 
-function existsForms(namespace: Namespace): FsModule {
+function existsForms(namespace: FileNamespace): FsModule {
   const { runtime } = namespace
 
   function existsSync(path: unknown): boolean {

@@ -4,7 +4,7 @@ import process from 'node:process'
 import type { Runtime } from '../runtime.ts'
 import type { FileContent } from './file-content.ts'
 
-export interface Metadata {
+export interface InodeMetadata {
   /** The real path from which the inode was loaded. */
   readonly source: string | null
   ino: number | null
@@ -24,7 +24,7 @@ export interface Metadata {
 
 export type Device = 'null' | 'zero' | 'random' | 'output' | 'unsupported'
 
-export type Body =
+export type InodeBody =
   /** `library` is the copy of SQLite with which the service has opened the file. */
   | { readonly kind: 'file'; readonly content: FileContent; isDatabase?: boolean; library?: object }
   /** A null entry hides the real entry of that name. */
@@ -32,7 +32,7 @@ export type Body =
   | { readonly kind: 'symlink'; readonly target: string }
   | { readonly kind: 'device'; readonly device: Device }
 
-export type Inode = Metadata & Body
+export type Inode = InodeMetadata & InodeBody
 export type FileInode = Extract<Inode, { kind: 'file' }>
 export type Directory = Extract<Inode, { kind: 'directory' }>
 

@@ -6,7 +6,7 @@ import type * as Lmdb from 'lmdb'
 import { escaping, restrictedCopyOf, type Members } from '../module-copy.ts'
 import type { Descriptors } from './descriptors.ts'
 import type { FileInode } from './inode.ts'
-import type { Namespace } from './namespace.ts'
+import type { FileNamespace } from './namespace.ts'
 
 type Options = Partial<Lmdb.RootDatabaseOptionsWithPath> & { readonly noSubdir?: boolean }
 
@@ -19,7 +19,7 @@ const METHODS = new Set(
 
 export function createLmdbModule(
   real: typeof Lmdb,
-  namespace: Namespace,
+  namespace: FileNamespace,
   descriptors: Descriptors,
 ): Members {
   const { runtime } = namespace
@@ -42,7 +42,7 @@ export function createLmdbModule(
 
 function adaptDatabase(
   database: Lmdb.RootDatabase,
-  namespace: Namespace,
+  namespace: FileNamespace,
   path: string,
   file: FileInode,
 ): object {

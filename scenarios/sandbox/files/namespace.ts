@@ -2,9 +2,9 @@
 import { constants } from 'node:fs'
 import { isAbsolute, relative, sep } from 'node:path'
 import type { Runtime } from '../runtime.ts'
-import { systemError, type Call } from './fs-errors.ts'
-import { permits, type Inode, type Metadata } from './inode.ts'
-import type { Entry, Overlay } from './overlay.ts'
+import { systemError, type SystemCall } from './fs-errors.ts'
+import { permits, type Inode, type InodeMetadata } from './inode.ts'
+import type { OverlayEntry, Overlay } from './overlay.ts'
 
 const LOG_NAME = /\blogs?\b/i
 const JSON_LOG_LINE = /^\{.*"level":/
@@ -14,7 +14,7 @@ export interface Located {
   readonly inode: Inode
 }
 
-export class Namespace {
+export class FileNamespace {
   readonly overlay: Overlay
   readonly runtime: Runtime
   /** The files that the process has tried to open for reading. */
@@ -29,11 +29,11 @@ export class Namespace {
     return this.runtime.clock.wallMs()
   }
 
-  locate(path: string, call: Call, follow = true): Entry {
+  locate(path: string, call: SystemCall, follow = true): OverlayEntry {
     return this.overlay.locate(this.runtime.cwd(), path, call, follow)
   }
 
-  find(call: Call & { path: string }, follow = true): Entry & Located {
+  find(call: SystemCall & { path: string }, follow = true): OverlayEntry & Located {
     const entry = this.locate(call.path, call, follow)
     if (entry.inode === null) throw systemError('ENOENT', call)
     return { ...entry, inode: entry.inode }
@@ -43,12 +43,12 @@ export class Namespace {
     return this.overlay.tryLocate(this.runtime.cwd(), path)?.inode ?? null
   }
 
-  checkAccess(inode: Inode, access: number, call: Call): void {
+  checkAccess(inode: Inode, access: number, call: SystemCall): void {
     if (!permits(inode, access)) throw systemError('EACCES', call)
   }
 
   /** Without data, a report looks for the record's ID in the path. */
-  beforeChange(action: string, path: string, call: Call, data?: string): void {
+  beforeChange(action: string, path: string, call: SystemCall, data?: string): void {
     const name = this.#describe(path)
     const summary = `${action} ${name}`
     const isLog =
@@ -75,7 +75,7 @@ export class Namespace {
     return this.overlay.list(inode)
   }
 
-  mkdir(path: string, mode: number, call: Call = { syscall: 'mkdir', path }): void {
+  mkdir(path: string, mode: number, call: SystemCall = { syscall: 'mkdir', path }): void {
     const inode = this.overlay.create({ kind: 'directory', entries: new Map() }, mode, this.nowMs)
     this.#set('create directory', this.#unused(path, call), inode, call)
   }
@@ -128,24 +128,24 @@ export class Namespace {
     this.overlay.set(from, null, this.nowMs)
   }
 
-  setMetadata({ path, inode }: Located, fields: Partial<Metadata>, call: Call): void {
+  setMetadata({ path, inode }: Located, fields: Partial<InodeMetadata>, call: SystemCall): void {
     this.beforeChange(call.syscall, path, call)
     this.overlay.update(inode, this.nowMs, fields)
   }
 
-  #set(action: string, entry: Entry, inode: Inode | null, call: Call): void {
+  #set(action: string, entry: OverlayEntry, inode: Inode | null, call: SystemCall): void {
     this.checkAccess(entry.parent, constants.W_OK, call)
     this.beforeChange(action, entry.path, call)
     this.overlay.set(entry, inode, this.nowMs)
   }
 
-  #unused(path: string, call: Call): Entry {
+  #unused(path: string, call: SystemCall): OverlayEntry {
     const entry = this.locate(path, call, false)
     if (entry.inode !== null) throw systemError('EEXIST', call)
     return entry
   }
 
-  #checkEmptyDirectory(inode: Inode, call: Call): void {
+  #checkEmptyDirectory(inode: Inode, call: SystemCall): void {
     if (inode.kind !== 'directory') throw systemError('ENOTDIR', call)
     if (this.overlay.list(inode).length > 0) throw systemError('ENOTEMPTY', call)
   }

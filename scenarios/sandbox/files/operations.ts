@@ -15,8 +15,8 @@ import {
   type Options,
 } from './fs-arguments.ts'
 import { isSystemError, systemError } from './fs-errors.ts'
-import { toStats, type Inode, type Metadata } from './inode.ts'
-import type { Namespace } from './namespace.ts'
+import { toStats, type Inode, type InodeMetadata } from './inode.ts'
+import type { FileNamespace } from './namespace.ts'
 import type { TreeOperations } from './tree-operations.ts'
 
 /** An operation with several steps is a generator; its asynchronous forms take an event per step. */
@@ -24,14 +24,14 @@ export type Operations<First> = Record<string, (first: First, ...rest: never[]) 
 
 const NAME_CHARACTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
 
-const METADATA_FIELDS: Record<string, (...args: number[]) => Partial<Metadata>> = {
+const METADATA_FIELDS: Record<string, (...args: number[]) => Partial<InodeMetadata>> = {
   chmod: (mode) => ({ mode: toMode(mode) }),
   chown: (uid, gid) => ({ ...(uid !== -1 && { uid }), ...(gid !== -1 && { gid }) }),
   utimes: (atime, mtime) => ({ atimeMs: toTimeMs(atime), mtimeMs: toTimeMs(mtime) }),
 }
 
 export function pathOperations(
-  namespace: Namespace,
+  namespace: FileNamespace,
   descriptors: Descriptors,
   trees: TreeOperations,
 ): Operations<string> {
@@ -96,7 +96,7 @@ export function pathOperations(
 }
 
 export function descriptorOperations(
-  namespace: Namespace,
+  namespace: FileNamespace,
   descriptors: Descriptors,
 ): Operations<number> {
   const operations: Operations<number> = {
@@ -171,12 +171,12 @@ export function wholeFileOperations(descriptors: Descriptors): Operations<string
   }
 }
 
-function statInode(namespace: Namespace, inode: Inode, options: Options): Stats {
+function statInode(namespace: FileNamespace, inode: Inode, options: Options): Stats {
   return toStats(inode, namespace.overlay.numberOf(inode), options.bigint)
 }
 
 function statPath(
-  namespace: Namespace,
+  namespace: FileNamespace,
   syscall: string,
   path: string,
   options: Options,
@@ -191,7 +191,7 @@ function statPath(
   }
 }
 
-function pickUnusedPath(namespace: Namespace, prefix: string): string {
+function pickUnusedPath(namespace: FileNamespace, prefix: string): string {
   const { random } = namespace.runtime
   for (;;) {
     let path = prefix

@@ -3,9 +3,9 @@ import fs from 'node:fs'
 import { dirname, isAbsolute, join, parse, resolve, sep } from 'node:path'
 import { SIM_EPOCH_MS } from '../../../src/sim/sim-clock.ts'
 import { FileContent, Scratch } from './file-content.ts'
-import { isSystemError, systemError, type Call } from './fs-errors.ts'
+import { isSystemError, systemError, type SystemCall } from './fs-errors.ts'
 import { permits, USER } from './inode.ts'
-import type { Body, Device, Directory, FileInode, Inode, Metadata } from './inode.ts'
+import type { InodeBody, Device, Directory, FileInode, Inode, InodeMetadata } from './inode.ts'
 
 const MAX_SYMLINKS = 40
 const MAX_NAME_BYTES = 255
@@ -26,7 +26,7 @@ const DEVICES: Readonly<Record<string, Device>> = {
 const HIDDEN = new Set(['/proc', '/sys', '/dev/fd'])
 
 /** A name in a directory, which may be unused. */
-export interface Entry {
+export interface OverlayEntry {
   readonly parent: Directory
   readonly name: string
   /** Absolute, without symbolic links. */
@@ -41,7 +41,7 @@ export class Overlay {
   #inodeCount = 0
 
   /** Resolves a path as the kernel does. `follow` applies to a symbolic link at the end. */
-  locate(cwd: string, path: string, call: Call, follow = true): Entry {
+  locate(cwd: string, path: string, call: SystemCall, follow = true): OverlayEntry {
     if (path === '') throw systemError('ENOENT', call)
     const entry = this.#walk(absolute(cwd, path), call, follow, 0)
 
@@ -51,7 +51,7 @@ export class Overlay {
   }
 
   /** Returns null if the path cannot be resolved. */
-  tryLocate(cwd: string, path: string): Entry | null {
+  tryLocate(cwd: string, path: string): OverlayEntry | null {
     try {
       return this.locate(cwd, path, { syscall: 'stat', path })
     } catch (error) {
@@ -80,12 +80,12 @@ export class Overlay {
     })
   }
 
-  create<B extends Body>(body: B, mode: number, nowMs: number): Metadata & B {
+  create<B extends InodeBody>(body: B, mode: number, nowMs: number): InodeMetadata & B {
     const masked = body.kind === 'symlink' ? mode : mode & ~UMASK
     return { ...this.#metadata(masked, nowMs), ...body }
   }
 
-  createFile(entry: Entry, mode: number, nowMs: number): FileInode {
+  createFile(entry: OverlayEntry, mode: number, nowMs: number): FileInode {
     const content = new FileContent(this.scratch, null)
     const file = this.create({ kind: 'file', content }, mode, nowMs)
     this.set(entry, file, nowMs)
@@ -93,7 +93,7 @@ export class Overlay {
   }
 
   /** Links an inode under the entry's name, or removes the name. */
-  set(entry: Entry, inode: Inode | null, nowMs: number): void {
+  set(entry: OverlayEntry, inode: Inode | null, nowMs: number): void {
     if (entry.inode !== null) entry.inode.nlink--
     if (inode !== null) inode.nlink++
 
@@ -102,18 +102,18 @@ export class Overlay {
   }
 
   /** Records a change to the content, or to the given metadata. */
-  update(inode: Inode, nowMs: number, fields: Partial<Metadata> = { mtimeMs: nowMs }): void {
+  update(inode: Inode, nowMs: number, fields: Partial<InodeMetadata> = { mtimeMs: nowMs }): void {
     Object.assign(inode, fields)
     inode.ctimeMs = nowMs
     inode.isChanged = true
     this.version++
   }
 
-  #walk(path: string, call: Call, follow: boolean, linkCount: number): Entry {
+  #walk(path: string, call: SystemCall, follow: boolean, linkCount: number): OverlayEntry {
     if (linkCount > MAX_SYMLINKS) throw systemError('ELOOP', call)
     const { root } = parse(path)
     const names = path.slice(root.length).split(sep).filter(Boolean)
-    const ancestors: Entry[] = []
+    const ancestors: OverlayEntry[] = []
     let entry = this.#root(root, call)
 
     for (const [index, name] of names.entries()) {
@@ -140,7 +140,7 @@ export class Overlay {
     return entry
   }
 
-  #root(path: string, call: Call): Entry {
+  #root(path: string, call: SystemCall): OverlayEntry {
     const inode = this.#roots.get(path.toUpperCase()) ?? this.#load(path)
     if (inode?.kind !== 'directory') throw systemError('ENOENT', call)
 
@@ -162,7 +162,7 @@ export class Overlay {
     return { ...metadata, source, uid, gid, nlink: 1, ...this.#loadBody(source, stats) }
   }
 
-  #loadBody(source: string, stats: fs.Stats): Body {
+  #loadBody(source: string, stats: fs.Stats): InodeBody {
     if (stats.isFile()) return { kind: 'file', content: new FileContent(this.scratch, source) }
     if (stats.isDirectory()) return { kind: 'directory', entries: new Map() }
     if (stats.isSymbolicLink()) return { kind: 'symlink', target: fs.readlinkSync(source) }
@@ -174,7 +174,7 @@ export class Overlay {
     return (inode.ino ??= ++this.#inodeCount)
   }
 
-  #metadata(mode: number, timeMs: number): Metadata {
+  #metadata(mode: number, timeMs: number): InodeMetadata {
     const times = { atimeMs: timeMs, mtimeMs: timeMs, ctimeMs: timeMs, birthtimeMs: timeMs }
     return { source: null, ino: null, isChanged: false, mode, nlink: 0, ...USER, ...times }
   }

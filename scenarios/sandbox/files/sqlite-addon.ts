@@ -4,7 +4,7 @@ import { escaping, type Members } from '../module-copy.ts'
 import type { Runtime } from '../runtime.ts'
 import {
   reportEffects,
-  type Connections,
+  type SqliteConnections,
   type NativeDatabase,
   type SqliteEngine,
 } from './sqlite-connection.ts'
@@ -83,7 +83,7 @@ class AddonConnection implements NativeDatabase {
 
 export function adaptSqliteAddon(
   real: SqliteAddon,
-  connections: Connections,
+  connections: SqliteConnections,
   runtime: Runtime,
 ): object {
   const initializer = INITIALIZERS.find((name) => name in real)

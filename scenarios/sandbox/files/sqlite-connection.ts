@@ -40,7 +40,7 @@ export interface SqliteEngine<Native extends NativeDatabase> {
   createError(failure: typeof CANTOPEN): Error
 }
 
-export interface Location {
+export interface DatabaseLocation {
   readonly path: string
   /** As in a SQLite URI: `ro`, `rw`, `rwc` or `memory`. */
   readonly mode: string
@@ -64,7 +64,7 @@ export class SqliteConnection<Native extends NativeDatabase = NativeDatabase> {
     overlay: Overlay,
     runtime: Runtime,
     engine: SqliteEngine<Native>,
-    location: Location,
+    location: DatabaseLocation,
   ) {
     this.#overlay = overlay
     this.#runtime = runtime
@@ -171,7 +171,7 @@ export class SqliteConnection<Native extends NativeDatabase = NativeDatabase> {
 }
 
 /** The open connections of one process. */
-export class Connections {
+export class SqliteConnections {
   readonly #overlay: Overlay
   readonly #runtime: Runtime
   readonly #own = new Set<SqliteConnection>()
@@ -187,7 +187,7 @@ export class Connections {
 
   open<Native extends NativeDatabase>(
     engine: SqliteEngine<Native>,
-    location: Location,
+    location: DatabaseLocation,
   ): SqliteConnection<Native> {
     if (!this.#runtime.isAlive) throw codedError('ERR_INVALID_STATE', 'The process has ended')
 

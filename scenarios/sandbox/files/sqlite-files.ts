@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import process from 'node:process'
 import type * as Sqlite from 'node:sqlite'
 import type { FileInode } from './inode.ts'
-import type { Entry, Overlay } from './overlay.ts'
+import type { OverlayEntry, Overlay } from './overlay.ts'
 
 const SQLITE_BUSY = 5
 
@@ -19,7 +19,11 @@ export function loadSqlite(): typeof Sqlite {
 }
 
 /** Returns the path for SQLite to open. The first call moves an existing journal or WAL there. */
-export function adoptDatabase(overlay: Overlay, { parent, name }: Entry, file: FileInode): string {
+export function adoptDatabase(
+  overlay: Overlay,
+  { parent, name }: OverlayEntry,
+  file: FileInode,
+): string {
   const path = file.content.privatePath()
   if (file.isDatabase) return path
 

@@ -8,8 +8,8 @@ import { toPath } from './fs-arguments.ts'
 import { invalidType } from './fs-errors.ts'
 import {
   reportEffects,
-  type Connections,
-  type Location,
+  type SqliteConnections,
+  type DatabaseLocation,
   type SqliteConnection,
   type SqliteEngine,
 } from './sqlite-connection.ts'
@@ -28,8 +28,8 @@ const FORWARDED = [
 ]
 
 class Database {
-  readonly #connections: Connections
-  readonly #location: Location
+  readonly #connections: SqliteConnections
+  readonly #location: DatabaseLocation
   readonly #engine: SqliteEngine<Native>
   #current: SqliteConnection<Native> | null = null
 
@@ -42,7 +42,11 @@ class Database {
     }
   }
 
-  constructor(connections: Connections, location: Location, options: DatabaseSyncOptions) {
+  constructor(
+    connections: SqliteConnections,
+    location: DatabaseLocation,
+    options: DatabaseSyncOptions,
+  ) {
     this.#connections = connections
     this.#location = location
     this.#engine = createEngine(options)
@@ -104,7 +108,7 @@ class Database {
   }
 }
 
-export function createSqliteModule(connections: Connections, runtime: Runtime): object {
+export function createSqliteModule(connections: SqliteConnections, runtime: Runtime): object {
   const real = loadSqlite()
 
   class DatabaseSync extends Database {
@@ -136,7 +140,7 @@ function createEngine(options: DatabaseSyncOptions): SqliteEngine<Native> {
   }
 }
 
-function parseLocation(location: string, runtime: Runtime): Location {
+function parseLocation(location: string, runtime: Runtime): DatabaseLocation {
   const uri = /^file:([^?#]*)\??([^#]*)/.exec(location)
   if (uri === null) return { path: location, mode: 'rwc' }
 

@@ -6,13 +6,13 @@ import type { Descriptors } from './descriptors.ts'
 import { encodeName, toFlags, type Options } from './fs-arguments.ts'
 import { isSystemError, systemError } from './fs-errors.ts'
 import { toDirent } from './inode.ts'
-import type { Namespace } from './namespace.ts'
+import type { FileNamespace } from './namespace.ts'
 
 export class TreeOperations {
-  readonly #namespace: Namespace
+  readonly #namespace: FileNamespace
   readonly #descriptors: Descriptors
 
-  constructor(namespace: Namespace, descriptors: Descriptors) {
+  constructor(namespace: FileNamespace, descriptors: Descriptors) {
     this.#namespace = namespace
     this.#descriptors = descriptors
   }

@@ -5,7 +5,7 @@ import { codedError } from '../coded-errors.ts'
 import type { ImportHook } from './import-hook.ts'
 import type { Binding, Linker, Links } from './linker.ts'
 import { ModuleContext } from './module-context.ts'
-import type { Getter, Loader } from './module-context.ts'
+import type { Getter, ModuleLoader } from './module-context.ts'
 import type { ModuleFile } from './module-files.ts'
 
 type Exports = Readonly<Record<string, unknown>>
@@ -27,7 +27,7 @@ class Instance extends ModuleContext {
   namespace: Exports | null = null
   required: Exports | null = null
 
-  constructor(loader: Loader, file: ModuleFile, links: Links) {
+  constructor(loader: ModuleLoader, file: ModuleFile, links: Links) {
     super(loader, file)
     this.file = file
     this.links = links
@@ -41,11 +41,11 @@ function isAsync({ code }: ModuleFile): boolean {
 export class EsModules {
   /** Applies to the modules that are linked after it is set. */
   hook: ImportHook | undefined
-  readonly #loader: Loader
+  readonly #loader: ModuleLoader
   readonly #linker: Linker
   readonly #instances = new Map<ModuleFile, Instance>()
 
-  constructor(loader: Loader, linker: Linker) {
+  constructor(loader: ModuleLoader, linker: Linker) {
     this.#loader = loader
     this.#linker = linker
   }

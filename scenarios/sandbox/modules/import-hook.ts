@@ -3,7 +3,7 @@
 import { dirname, join } from 'node:path'
 import type { MessagePort } from 'node:worker_threads'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
-import type { Getter, Loader } from './module-context.ts'
+import type { Getter, ModuleLoader } from './module-context.ts'
 import type { ModuleFile } from './module-files.ts'
 
 type Exports = Readonly<Record<string, unknown>>
@@ -21,7 +21,7 @@ export class ImportHook {
   readonly #register: Register
   readonly #patched = new Map<ModuleFile, Exports>()
 
-  constructor(loader: Loader, hook: ModuleFile, { data }: RegisterOptions = {}) {
+  constructor(loader: ModuleLoader, hook: ModuleFile, { data }: RegisterOptions = {}) {
     const directory = dirname(hook.resolve('import-in-the-middle', 'require').path)
     const registry = hook.resolve(join(directory, 'lib', 'register.js'), 'require')
     this.#register = (loader.require(registry) as { register: Register }).register

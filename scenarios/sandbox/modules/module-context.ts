@@ -21,7 +21,7 @@ export interface LoadedModules {
 }
 
 /** The modules of one process. */
-export interface Loader {
+export interface ModuleLoader {
   readonly host: ModuleHost
   readonly entry: ModuleFile
   import(parent: ModuleFile, specifier: unknown, type?: string): Promise<unknown>
@@ -36,11 +36,11 @@ export type Getter = () => unknown
 export class ModuleContext {
   getters: readonly Getter[] = []
   setImports: ((getters: readonly Getter[]) => void) | null = null
-  readonly #loader: Loader
+  readonly #loader: ModuleLoader
   readonly #file: ModuleFile
   #meta: object | null = null
 
-  constructor(loader: Loader, file: ModuleFile) {
+  constructor(loader: ModuleLoader, file: ModuleFile) {
     this.#loader = loader
     this.#file = file
   }

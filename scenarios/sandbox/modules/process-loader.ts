@@ -9,7 +9,7 @@ import { ImportHook, type RegisterOptions } from './import-hook.ts'
 import type { Linker } from './linker.ts'
 import { createModuleBuiltin, Extensions, type RequireSteps } from './module-builtin.ts'
 import { ModuleContext } from './module-context.ts'
-import type { Loader, ModuleHost } from './module-context.ts'
+import type { ModuleLoader, ModuleHost } from './module-context.ts'
 import type { ModuleFile, ModuleFiles } from './module-files.ts'
 import { isImportHook } from './node-command.ts'
 
@@ -48,7 +48,7 @@ class Module {
   }
 }
 
-export class ProcessLoader implements Loader {
+export class ProcessLoader implements ModuleLoader {
   readonly host: ModuleHost
   readonly entry: ModuleFile
   readonly esModules: EsModules

@@ -12,7 +12,7 @@ import { TypeScriptProject } from './typescript-project.ts'
 export type { ModuleHost }
 
 /** A service's code, which is resolved and compiled once and then runs any number of times. */
-export class Program {
+export class CompiledService {
   readonly command: NodeCommand
   readonly #typeScript: TypeScriptProject
   readonly #linker: Linker

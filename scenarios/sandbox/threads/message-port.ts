@@ -13,18 +13,18 @@ export interface Envelope {
 }
 
 /** The state of a port is separate from its object, because a transfer replaces that object. */
-const endpoints = new WeakMap<object, Endpoint>()
+const endpoints = new WeakMap<object, PortEndpoint>()
 
-export class Endpoint {
-  peer: Endpoint = this
+export class PortEndpoint {
+  peer: PortEndpoint = this
   readonly #inbox: Envelope[] = []
   #owner: { context: ProcessContext; port: MessagePort; handle: Handle } | undefined
   #hasRef = true
   #isClosed = false
 
-  static pair(): readonly [Endpoint, Endpoint] {
-    const left = new Endpoint()
-    const right = new Endpoint()
+  static pair(): readonly [PortEndpoint, PortEndpoint] {
+    const left = new PortEndpoint()
+    const right = new PortEndpoint()
     left.peer = right
     right.peer = left
     return [left, right]
@@ -132,7 +132,7 @@ export class MessagePort extends EventEmitter {
   }
 }
 
-export function endpointOf(port: object): Endpoint {
+export function endpointOf(port: object): PortEndpoint {
   return present(endpoints.get(port), 'a message port')
 }
 

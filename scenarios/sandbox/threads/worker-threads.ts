@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import real, { type WorkerOptions } from 'node:worker_threads'
 import { restrictedCopyOf, type Members } from '../module-copy.ts'
 import type { ProcessContext } from '../process/context.ts'
-import { Endpoint, endpointOf, MessagePort, seal } from './message-port.ts'
+import { PortEndpoint, endpointOf, MessagePort, seal } from './message-port.ts'
 
 const UNSUPPORTED_OPTIONS = ['eval', 'stdin', 'stdout', 'stderr'] as const
 const TERMINATED = 1
@@ -16,7 +16,7 @@ export function createWorkerThreads(context: ProcessContext, own: Members = {}):
     readonly port2: MessagePort
 
     constructor() {
-      const [left, right] = Endpoint.pair()
+      const [left, right] = PortEndpoint.pair()
       this.port1 = left.attach(context)
       this.port2 = right.attach(context)
     }
@@ -49,7 +49,7 @@ function createWorkerClass(parent: ProcessContext): unknown {
         parent.escape(`a worker thread with the option "${unsupported}"`)
       }
 
-      const [outer, inner] = Endpoint.pair()
+      const [outer, inner] = PortEndpoint.pair()
       const data = seal(options.workerData, options.transferList)
       const errors: unknown[] = []
       this.threadId = ++parent.threads.lastId

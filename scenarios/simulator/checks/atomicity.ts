@@ -1,7 +1,7 @@
 import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER, type Send } from './indexed-operations.ts'
-import type { Session, Transaction } from './transaction-index.ts'
+import type { ProducerSession, ClientTransaction } from './transaction-index.ts'
 
 /**
  * The final read_committed log has every record of a committed transaction, none of an aborted one,
@@ -82,7 +82,7 @@ export const zombiesFenced: HistoryRule = {
 }
 
 /** Returns, for each session, the history index from which it is fenced. */
-function fencesOf(sessions: readonly Session[]): ReadonlyMap<string, number> {
+function fencesOf(sessions: readonly ProducerSession[]): ReadonlyMap<string, number> {
   const fences = new Map<string, number>()
   for (const session of sessions) {
     const later = sessions.filter(
@@ -107,7 +107,7 @@ function hasCommittedRead(history: HistoryIndex, { operation }: Send): boolean {
 
 function checkAtomic(
   history: HistoryIndex,
-  { name, outcome, endedMs }: Transaction,
+  { name, outcome, endedMs }: ClientTransaction,
   sends: readonly Send[],
   recorder: CheckRecorder,
 ): void {
@@ -130,7 +130,7 @@ function checkAtomic(
 }
 
 interface CommittedRead {
-  readonly transaction: Transaction
+  readonly transaction: ClientTransaction
   readonly value: string
   readonly where: string
   readonly index: number

@@ -3,7 +3,7 @@ import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
 
 /** An OffsetCommit for one partition, from invocation to completion. */
-export interface Commit {
+export interface CommitInterval {
   readonly operation: CommitOperation
   readonly process: string
   readonly invokedIndex: number
@@ -13,8 +13,8 @@ export interface Commit {
 }
 
 /** Returns the commits in invocation order. */
-export function commitsOf(history: HistoryIndex): readonly Commit[] {
-  const commits = new Map<number, Commit>()
+export function commitsOf(history: HistoryIndex): readonly CommitInterval[] {
+  const commits = new Map<number, CommitInterval>()
   for (const { operation, process, kind, index, of, atMs } of history.offsetOperations) {
     if (operation.op !== 'commit') continue
     let commit = commits.get(of)

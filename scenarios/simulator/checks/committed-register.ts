@@ -5,7 +5,7 @@ import {
   type CommitOperation,
   type CommittedOperation,
 } from '../history/operation.ts'
-import { commitsOf, type Commit } from './commits.ts'
+import { commitsOf, type CommitInterval } from './commits.ts'
 import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import { RunningMax } from './running-max.ts'
 import type { HistoryIndex } from './history-index.ts'
@@ -120,12 +120,12 @@ interface Written {
 /** One group's committed offset of one partition. */
 class Register {
   readonly #written = new Map<number, Written>([[-1, { firstInvoked: -1, lastEnded: -1 }]])
-  readonly #commits = new Map<number, Commit>()
+  readonly #commits = new Map<number, CommitInterval>()
   /** Invocation index of the latest commit that must have taken effect by now. */
   readonly #latest = new RunningMax()
   readonly #atInvoke = new Map<number, number>()
 
-  add(commit: Commit): void {
+  add(commit: CommitInterval): void {
     this.#commits.set(commit.invokedIndex, commit)
   }
 

@@ -7,7 +7,7 @@ import { NEVER, type EntryOf, type Send } from './indexed-operations.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 
 /** The period during which a producer owns its transactional ID. */
-export interface Session {
+export interface ProducerSession {
   readonly name: string
   readonly transactionalId: string
   readonly invokedIndex: number
@@ -17,11 +17,11 @@ export interface Session {
 
 export interface OffsetInTransaction {
   readonly operation: OffsetInTransactionOperation
-  readonly transaction: Transaction
+  readonly transaction: ClientTransaction
 }
 
 /** One transaction as its client saw it. */
-export interface Transaction {
+export interface ClientTransaction {
   readonly name: string
   readonly sends: Send[]
   readonly offsets: OffsetInTransaction[]
@@ -41,8 +41,8 @@ type TransactionEntry = EntryOf<
 
 /** The transactions and sessions of a history, by name. */
 export class TransactionIndex {
-  readonly byName = new Map<string, Transaction>()
-  readonly sessions = new Map<string, Session>()
+  readonly byName = new Map<string, ClientTransaction>()
+  readonly sessions = new Map<string, ProducerSession>()
 
   constructor(sends: readonly Send[], entries: readonly TransactionEntry[]) {
     for (const send of sends) {
@@ -56,7 +56,7 @@ export class TransactionIndex {
   }
 
   /** Returns null for a non-transactional send. */
-  of({ operation }: Send): Transaction | null {
+  of({ operation }: Send): ClientTransaction | null {
     return operation.transaction === undefined
       ? null
       : (this.byName.get(operation.transaction) ?? null)
@@ -68,7 +68,7 @@ export class TransactionIndex {
     return transaction === null || transaction.outcome === 'committed'
   }
 
-  #transaction(name: string): Transaction {
+  #transaction(name: string): ClientTransaction {
     return getOrInsert(this.byName, name, () => ({
       name,
       sends: [],

@@ -1,4 +1,4 @@
-import type { Assignment } from '../../../failures/faults/index.ts'
+import type { ReplicaAssignment } from '../../../failures/faults/index.ts'
 import { firstError, type ErrorResult } from '../../../src/client/kafka-error.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
@@ -104,7 +104,7 @@ export class ClusterAdmin {
   }
 
   /** Fails with the error of the first rejected partition. */
-  reassign(wanted: readonly Assignment[], done: AdminDone): void {
+  reassign(wanted: readonly ReplicaAssignment[], done: AdminDone): void {
     const topics = wanted.map(({ topic, partition, replicas }) => ({
       name: topic,
       partitions: [{ partitionIndex: partition, replicas: [...replicas] }],
@@ -136,7 +136,7 @@ export class ClusterAdmin {
     this.#elect(PREFERRED, null, done)
   }
 
-  electUnclean(partitions: readonly Assignment[], done: AdminDone): void {
+  electUnclean(partitions: readonly ReplicaAssignment[], done: AdminDone): void {
     this.#elect(UNCLEAN, partitions, done)
   }
 
@@ -148,7 +148,7 @@ export class ClusterAdmin {
     this.#link.close()
   }
 
-  #elect(electionType: number, wanted: readonly Assignment[] | null, done: AdminDone): void {
+  #elect(electionType: number, wanted: readonly ReplicaAssignment[] | null, done: AdminDone): void {
     const topicPartitions =
       wanted?.map(({ topic, partition }) => ({ topic, partitions: [partition] })) ?? null
     this.#request(

@@ -4,11 +4,11 @@ import {
   wait,
   type AdminRequest,
   type Capabilities,
-  type PartitionState,
+  type FaultPartition,
   type Steps,
   type TopicSpec,
 } from '../../../failures/faults/index.ts'
-import type { History } from '../history/history.ts'
+import type { OperationHistory } from '../history/history.ts'
 import { beginOperation, errorNameOf, outcomeOf } from '../workload/outcome.ts'
 import type { AdminDone, ClusterAdmin } from './cluster-admin.ts'
 import { newestView } from './cluster-metadata.ts'
@@ -46,7 +46,7 @@ const RETRIES: Readonly<Record<AdminRequest['op'], Retry>> = {
 
 export interface SimAdminOptions {
   readonly admin: ClusterAdmin
-  readonly history?: History
+  readonly history?: OperationHistory
   /** A topic is created again as it is here, even if it has changed. */
   readonly topics?: readonly TopicSpec[]
 }
@@ -109,7 +109,7 @@ function findTopic(cluster: SimCluster, name: string): TopicSpec | undefined {
   }
 }
 
-function listPartitions(cluster: SimCluster): readonly PartitionState[] {
+function listPartitions(cluster: SimCluster): readonly FaultPartition[] {
   const topics = [...(newestView(cluster)?.image.topicsByName.values() ?? [])]
 
   return topics.flatMap(({ name: topic, partitions }) =>

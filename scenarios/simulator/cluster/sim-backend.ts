@@ -10,7 +10,7 @@ import {
   runSteps,
   timedObserver,
   type MaybeSteps,
-  type Outcome,
+  type InjectionOutcome,
   type Steps,
 } from '../../../failures/faults/index.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
@@ -18,7 +18,7 @@ import type { Address } from '../../../src/ports/network.ts'
 import type { EventField, NodeEvent } from '../../../src/ports/events.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { SimWorld } from '../../../src/sim/sim-world.ts'
-import type { History } from '../history/history.ts'
+import type { OperationHistory } from '../history/history.ts'
 import type { Fault } from '../plan/fault.ts'
 import type { Plan } from '../plan/plan.ts'
 import { FaultSchedule } from '../run/fault-schedule.ts'
@@ -47,7 +47,7 @@ const REVIVALS_BEFORE_NEW_DISK = 2
 export class SimBackend implements Backend {
   readonly mode = 'sim'
   readonly plan: Plan
-  readonly history: History
+  readonly history: OperationHistory
   readonly bootstrap: readonly Address[]
   readonly world: SimWorld
   readonly cluster: SimCluster
@@ -70,7 +70,7 @@ export class SimBackend implements Backend {
   #maintaining = 0
   #isHealed = false
 
-  constructor(plan: Plan, world: SimWorld, history: History) {
+  constructor(plan: Plan, world: SimWorld, history: OperationHistory) {
     const cluster = new SimCluster(world, plan.cluster)
     const hasStableBootstrap = plan.faults.some(({ kind }) =>
       FAULTS[kind].needs.includes('addresses'),
@@ -277,7 +277,7 @@ export class SimBackend implements Backend {
   #injectOn(fault: Fault, targets: readonly string[]): (() => void) | null {
     const { kind } = fault
     const observer = timedObserver(this.#faults, (text) => this.onStep(text))
-    let outcome: NonNullable<Outcome> | undefined
+    let outcome: NonNullable<InjectionOutcome> | undefined
     let isOver = false
 
     const undo = (): void => {

@@ -19,7 +19,7 @@ export interface HistoryEntry {
 }
 
 /** The operations of all clients in time order, in the style of a Jepsen history. */
-export class History {
+export class OperationHistory {
   readonly entries: HistoryEntry[] = []
   readonly #nowMs: () => number
   readonly #listeners: ((entry: HistoryEntry) => void)[] = []

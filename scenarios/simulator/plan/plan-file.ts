@@ -11,16 +11,16 @@ const FORMAT = 'kafkette-schedule'
 const VERSION = 1
 
 /** The expected result of running a schedule. */
-export interface Expectation {
+export interface ScheduleExpectation {
   readonly verdict: string
   /** The violated invariant, or null. The file has its code. */
   readonly invariant: string | null
 }
 
 /** The contents of a schedule file. */
-export interface Schedule {
+export interface ScheduleFile {
   readonly plan: Plan
-  readonly expect: Expectation
+  readonly expect: ScheduleExpectation
 }
 
 const fileSchema = object({
@@ -34,12 +34,12 @@ const fileSchema = object({
 })
 
 /** Returns canonical JSON, which does not depend on the order in which fields were added. */
-export function printSchedule({ plan, expect }: Schedule): string {
+export function printSchedule({ plan, expect }: ScheduleFile): string {
   return `${JSON.stringify(sorted({ format: FORMAT, version: VERSION, plan, expect }), withInvariantCodes, 2)}\n`
 }
 
 /** Accepts faults by name or by stored kind. Throws a one-line `ConfigError` for invalid input. */
-export function parseSchedule(text: string): Schedule {
+export function parseSchedule(text: string): ScheduleFile {
   let file: unknown
   try {
     // Some Windows editors write a byte order mark.

@@ -1,5 +1,5 @@
-import type { Message } from '../../../failures/history/messages/index.ts'
-import type { Endpoint, MessageState } from '../../../failures/history/traffic.ts'
+import type { ObservedMessage } from '../../../failures/history/messages/index.ts'
+import type { MessageEndpoint, MessageState } from '../../../failures/history/traffic.ts'
 import { WireError } from '../../../src/base/errors.ts'
 import type { Scheduler } from '../../../src/sim/scheduler.ts'
 import type { PipeTap, SimPipe } from '../../../src/sim/sim-pipe.ts'
@@ -13,10 +13,10 @@ const SIZE_BYTES = 4
 export interface MessageStreamOptions {
   readonly pipe: SimPipe
   readonly scheduler: Scheduler
-  readonly from: Endpoint
-  readonly to: Endpoint
+  readonly from: MessageEndpoint
+  readonly to: MessageEndpoint
   /** Returns null for a frame that is not a Kafka message. */
-  readonly read: (frame: Buffer) => Message | null
+  readonly read: (frame: Buffer) => ObservedMessage | null
   readonly nextId: () => number
   readonly onSent: (flight: Flight) => void
   readonly onEnded: (flight: Flight, hasArrived: boolean) => void
@@ -77,7 +77,7 @@ export class MessageStream implements PipeTap {
 /** A message on its way through a pipe. */
 export class Flight {
   readonly id: number
-  readonly message: Message
+  readonly message: ObservedMessage
   /** The position in the stream after its last byte. */
   readonly endPosition: number
   endedMs = Infinity
@@ -86,7 +86,7 @@ export class Flight {
   #outcome: 'arrived' | 'lost' | null = null
   #finalState: MessageState | null = null
 
-  constructor(stream: MessageStream, message: Message, endPosition: number) {
+  constructor(stream: MessageStream, message: ObservedMessage, endPosition: number) {
     this.id = stream.options.nextId()
     this.message = message
     this.endPosition = endPosition

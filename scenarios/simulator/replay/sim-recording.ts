@@ -1,5 +1,5 @@
 import { invariantLabel } from '../invariants.ts'
-import type { Outcome } from '../../../dashboard/model/index.ts'
+import type { RecordedOutcome } from '../../../dashboard/model/index.ts'
 import type { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
@@ -9,7 +9,7 @@ import { SimObserver, type ObservedSimulation } from './sim-observer.ts'
 /** Keeps the recordings of runs. */
 export interface RecordingSink {
   begin(title: string): Recorder
-  conclude(outcome: Outcome): void
+  conclude(outcome: RecordedOutcome): void
 }
 
 /**
@@ -52,7 +52,7 @@ export function recordSimulation(backend: ObservedSimulation, recorder: Recorder
   return sample
 }
 
-function outcomeOf({ verdict, invariant, reason, atMs, traceHash }: RunResult): Outcome {
+function outcomeOf({ verdict, invariant, reason, atMs, traceHash }: RunResult): RecordedOutcome {
   const label = invariant === null ? '' : `${invariantLabel(invariant)}: `
   return {
     verdict,

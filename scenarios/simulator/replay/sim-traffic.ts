@@ -3,11 +3,11 @@ import {
   Conversation,
   FailedRequests,
   newestMessages,
-  type Message,
+  type ObservedMessage,
 } from '../../../failures/history/messages/index.ts'
 import type {
   ClientState,
-  Endpoint,
+  MessageEndpoint,
   MessageDetail,
   MessageState,
 } from '../../../failures/history/traffic.ts'
@@ -86,7 +86,7 @@ export class SimTraffic {
       isFromVoter: node?.isController === true,
     })
     // A request with acks=0 stays here until it is evicted.
-    const unanswered = new Map<number, Message>()
+    const unanswered = new Map<number, ObservedMessage>()
     this.#tapPipe(toServer, from, to, (frame) => {
       const request = conversation.request(frame)
       if (request === null) return null
@@ -102,9 +102,9 @@ export class SimTraffic {
 
   #tapPipe(
     pipe: SimPipe,
-    from: Endpoint,
-    to: Endpoint,
-    read: (frame: Buffer) => Message | null,
+    from: MessageEndpoint,
+    to: MessageEndpoint,
+    read: (frame: Buffer) => ObservedMessage | null,
   ): void {
     const { scheduler } = this.#cluster.world
     const nextId = (): number => (this.#lastId += 1)

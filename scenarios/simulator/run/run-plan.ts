@@ -16,7 +16,7 @@ export interface RunObserver {
   onEnd(result: RunResult): void
 }
 
-export interface RunOptions {
+export interface PlanRunOptions {
   /** Whether the result includes the history. Default: true. */
   readonly keepHistory?: boolean
   /** Whether to continue after a violation. Default: false. */
@@ -34,7 +34,7 @@ export interface RunOptions {
  * Simulates a plan synchronously. The same plan always gives the same trace. Throws `ConfigError`
  * if the plan is invalid or its clients use promises (see `runPlanAsync`).
  */
-export function runPlan(plan: Plan, options: RunOptions = {}): RunResult {
+export function runPlan(plan: Plan, options: PlanRunOptions = {}): RunResult {
   const awaiting = plan.workload.find(usesPromises)
   if (awaiting !== undefined) {
     throw new ConfigError(`Client "${awaiting.name}" uses promises; use runPlanAsync`)
@@ -58,7 +58,7 @@ export function drive(run: SimRun): RunResult {
 }
 
 /** Like `runPlan`, but settles the clients' promises after each of their events. */
-export async function runPlanAsync(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
+export async function runPlanAsync(plan: Plan, options: PlanRunOptions = {}): Promise<RunResult> {
   const run = prepared(plan, options)
   try {
     const steps = run.steps()
@@ -73,7 +73,7 @@ export async function runPlanAsync(plan: Plan, options: RunOptions = {}): Promis
   }
 }
 
-function prepared(plan: Plan, options: RunOptions): SimRun {
+function prepared(plan: Plan, options: PlanRunOptions): SimRun {
   validatePlan(plan)
   const run = new SimRun(plan, {
     probes: PROBES,
@@ -108,7 +108,7 @@ function broken(run: SimRun, error: unknown): RunResult {
   )
 }
 
-function finished(result: RunResult, { keepHistory = true, observer }: RunOptions): RunResult {
+function finished(result: RunResult, { keepHistory = true, observer }: PlanRunOptions): RunResult {
   observer?.onEnd(result)
   return keepHistory ? result : { ...result, history: [] }
 }

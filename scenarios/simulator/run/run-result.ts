@@ -3,7 +3,7 @@ import type { HistoryEntry } from '../history/history.ts'
 import type { Fault } from '../plan/fault.ts'
 import type { Plan } from '../plan/plan.ts'
 
-export type Verdict =
+export type SimulationVerdict =
   | 'pass'
   /** An invariant was violated. */
   | 'fail'
@@ -25,7 +25,7 @@ export interface FiredFault {
 
 export interface RunResult {
   readonly plan: Plan
-  readonly verdict: Verdict
+  readonly verdict: SimulationVerdict
   /** The name of the violated invariant, `CRASH` for an exception, or null on a pass. */
   readonly invariant: string | null
   /** Every violated invariant. There is at most one unless `keepGoing` is set. */

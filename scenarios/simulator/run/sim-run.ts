@@ -3,7 +3,7 @@ import type { NodeEvent } from '../../../src/ports/events.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 import type { CheckOutcome } from '../checks/history-check.ts'
 import { checkHistory } from '../checks/index.ts'
-import { History } from '../history/history.ts'
+import { OperationHistory } from '../history/history.ts'
 import { hasTransactions } from '../plan/client-names.ts'
 import { budgetOf, type FaultBudget } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -11,7 +11,7 @@ import type { WorkloadPlan } from '../plan/workload-plan.ts'
 import type { EventProbe } from '../probes/index.ts'
 import { SimBackend } from '../cluster/sim-backend.ts'
 import { createStateChecks } from '../state/create-state-checks.ts'
-import type { ClusterState } from '../state/state-check.ts'
+import type { CheckedCluster } from '../state/state-check.ts'
 import { createActors, type CreateActorsContext } from '../workload/create-actors.ts'
 import { FinalReader, finalReadersOf } from '../workload/consumer/final-reader.ts'
 import { VerificationProduce } from '../workload/producer/verification-produce.ts'
@@ -45,12 +45,12 @@ const UNSTABLE: Problem = {
 }
 
 /** A request to advance the simulation until a condition holds or a time limit passes. */
-export interface Wait {
+export interface SimulationWait {
   readonly until: () => boolean
   readonly limitMs: number
 }
 
-type Steps<T> = Generator<Wait, T, boolean>
+type Steps<T> = Generator<SimulationWait, T, boolean>
 
 export interface SimRunOptions {
   readonly probes: readonly EventProbe[]
@@ -66,7 +66,7 @@ export interface SimRunOptions {
 export class SimRun {
   readonly world: SimWorld
   readonly backend: SimBackend
-  readonly history: History
+  readonly history: OperationHistory
   readonly plan: Plan
   readonly #options: SimRunOptions
   readonly #budget: FaultBudget
@@ -85,7 +85,7 @@ export class SimRun {
     this.world = worldOf(plan)
     const { world } = this
     const nowMs = (): number => world.scheduler.nowMs
-    this.history = new History(nowMs)
+    this.history = new OperationHistory(nowMs)
     this.backend = new SimBackend(plan, world, this.history)
     this.#watch = new StateWatch(nowMs)
     this.#probes = new ProbeCounter(options.probes, (name) => this.backend.schedule.onProbe(name))
@@ -155,7 +155,7 @@ export class SimRun {
     const keepsSynced = this.plan.faults.every(
       ({ kind }) => kind !== 'lying-fsync' && kind !== 'wipe-disk',
     )
-    const state: ClusterState = {
+    const state: CheckedCluster = {
       nowMs: () => this.#nowMs(),
       nodes: cluster.views,
       budget: this.#budget,

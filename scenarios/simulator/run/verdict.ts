@@ -1,8 +1,8 @@
 import type { CheckOutcome } from '../checks/history-check.ts'
-import type { Verdict } from './run-result.ts'
+import type { SimulationVerdict } from './run-result.ts'
 
 export interface Ending {
-  readonly verdict: Verdict
+  readonly verdict: SimulationVerdict
   readonly invariant: string | null
   readonly reason: string | null
   readonly atMs: number

@@ -29,14 +29,14 @@ import { QuorumElectionsCheck } from './quorum-elections.ts'
 import { RebuiltStateCheck } from './rebuilt-state.ts'
 import { ReplicaWatch } from './replica-watch.ts'
 import { ReplicationFencingCheck } from './replication-fencing.ts'
-import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 import { TruncationCheck } from './truncation.ts'
 
 /**
  * Creates the state checks for one run. Call each hook on the checks in this order: the watches
  * must see a change before the checks that depend on them, and the metadata watch comes first.
  */
-export function createStateChecks(state: ClusterState, report: StateReport): StateCheck[] {
+export function createStateChecks(state: CheckedCluster, report: StateReport): StateCheck[] {
   const elections = new QuorumElectionsCheck(state, report)
   const metadata = new MetadataWatch(state, report)
   const replicas = new ReplicaWatch(state, report)

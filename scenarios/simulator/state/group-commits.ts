@@ -1,6 +1,6 @@
 import type { HistoryEntry } from '../history/history.ts'
 import { generationScope, type CommitOperation } from '../history/operation.ts'
-import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 
 /** The commits of one partition by one group. */
@@ -16,7 +16,7 @@ interface Commits {
  * coordinator never stores an offset that only rejected commits contained.
  */
 export class GroupCommitsCheck implements StateCheck {
-  readonly #state: ClusterState
+  readonly #state: CheckedCluster
   readonly #report: StateReport
   readonly #groups = new Map<string, Map<string, Commits>>()
   /** The highest generation received by a group, or by one member under KIP-848. */
@@ -24,7 +24,7 @@ export class GroupCommitsCheck implements StateCheck {
   /** That generation at the start of each commit, by history index. */
   readonly #announcedAt = new Map<number, number>()
 
-  constructor(state: ClusterState, report: StateReport) {
+  constructor(state: CheckedCluster, report: StateReport) {
     this.#state = state
     this.#report = report
   }

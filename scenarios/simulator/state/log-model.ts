@@ -8,7 +8,7 @@ import {
   readBatch,
   type Batch,
 } from './batch.ts'
-import type { ClusterState } from './state-check.ts'
+import type { CheckedCluster } from './state-check.ts'
 
 export type LogProblem = 'order' | 'match' | 'checksum'
 
@@ -16,7 +16,7 @@ export interface LogModelOptions {
   readonly nodeId: number
   readonly name: string
   readonly log: PartitionLog
-  readonly state: ClusterState
+  readonly state: CheckedCluster
   /** The first batch seen at each offset and epoch, which all replicas must match. */
   readonly known: Map<number, Batch>
   /** Below this offset, compaction may have removed records on any replica. */

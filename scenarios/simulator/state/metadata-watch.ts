@@ -10,7 +10,7 @@ import { batchSizeBytes, hasBatch, indexAt, type Batch } from './batch.ts'
 import type { PartitionModel } from './partition-model.ts'
 import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
-import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 
 /** A node's quorum state after its last event. */
 export interface QuorumModel {
@@ -45,7 +45,7 @@ const PROBLEM_WORDS: Readonly<Record<LogProblem, string>> = {
  * into a reference image for the other checks.
  */
 export class MetadataWatch implements StateCheck {
-  readonly state: ClusterState
+  readonly state: CheckedCluster
   readonly report: StateReport
   readonly image = new MetadataImage()
   readonly committed: Batch[] = []
@@ -56,7 +56,7 @@ export class MetadataWatch implements StateCheck {
   readonly #observers: MetadataObserver[] = []
   #isLost = false
 
-  constructor(state: ClusterState, report: StateReport) {
+  constructor(state: CheckedCluster, report: StateReport) {
     this.state = state
     this.report = report
   }

@@ -1,6 +1,6 @@
 import type { HistoryEntry } from '../history/history.ts'
 import type { SendOperation } from '../history/operation.ts'
-import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 
 type Identity = Pick<SendOperation, 'producerId' | 'producerEpoch'>
 
@@ -10,12 +10,12 @@ type Identity = Pick<SendOperation, 'producerId' | 'producerEpoch'>
  * epoch it has not seen, so a transaction is no longer checked once any coordinator disagrees.
  */
 export class ProducerFencingCheck implements StateCheck {
-  readonly #state: ClusterState
+  readonly #state: CheckedCluster
   readonly #report: StateReport
   /** The producer of each open transaction, or null if a coordinator had another epoch for it. */
   readonly #producers = new Map<string, Identity | null>()
 
-  constructor(state: ClusterState, report: StateReport) {
+  constructor(state: CheckedCluster, report: StateReport) {
     this.#state = state
     this.#report = report
   }

@@ -4,7 +4,7 @@ import type { NodeView } from '../../../broker/index.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { nodeIdOf } from './node-names.ts'
-import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 
 class Voter {
   /** The candidate voted for in each epoch. */
@@ -23,11 +23,11 @@ class Voter {
 export class QuorumElectionsCheck implements StateCheck {
   /** Leader by epoch. */
   readonly leaders = new Map<number, number>()
-  readonly #state: ClusterState
+  readonly #state: CheckedCluster
   readonly #report: StateReport
   readonly #voters = new Map<number, Voter>()
 
-  constructor(state: ClusterState, report: StateReport) {
+  constructor(state: CheckedCluster, report: StateReport) {
     this.#state = state
     this.#report = report
   }

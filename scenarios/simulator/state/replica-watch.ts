@@ -5,7 +5,7 @@ import { indexAt } from './batch.ts'
 import { PartitionModel, ReplicaModel, type ReplicaObserver } from './partition-model.ts'
 import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
-import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 
 const PROBLEMS = {
@@ -26,7 +26,7 @@ interface Looked {
  * chained checksum matches the other replicas.
  */
 export class ReplicaWatch implements StateCheck {
-  readonly state: ClusterState
+  readonly state: CheckedCluster
   readonly report: StateReport
   /** By topic ID and partition, including deleted topics. */
   readonly models = new Map<string, PartitionModel>()
@@ -37,7 +37,7 @@ export class ReplicaWatch implements StateCheck {
   readonly #lostPast = new Set<number>()
   readonly #looked = new Map<number, Looked>()
 
-  constructor(state: ClusterState, report: StateReport) {
+  constructor(state: CheckedCluster, report: StateReport) {
     this.state = state
     this.report = report
   }

@@ -5,7 +5,7 @@ import type { Invariant } from '../invariants.ts'
 import type { FaultBudget } from '../plan/fault-budget.ts'
 
 /** The cluster as the state checks see it. */
-export interface ClusterState {
+export interface CheckedCluster {
   nowMs(): number
   /** Views of the nodes that are up (paused ones too), by node id. */
   readonly nodes: ReadonlyMap<number, NodeView>

@@ -23,7 +23,7 @@ const RETENTION_PERMILLE = 500
 /** The share of the remaining second topics. */
 const COMPACTED_PERMILLE = 600
 
-export interface TopicOptions {
+export interface SeedTopicOptions {
   readonly hasRecreated: boolean
   readonly mayBeUnclean: boolean
   readonly hasCopies: boolean
@@ -34,7 +34,7 @@ export interface TopicOptions {
 export function topicsOfSeed(
   sampler: Sampler,
   cluster: ClusterPlan,
-  options: TopicOptions,
+  options: SeedTopicOptions,
 ): readonly TopicPlan[] {
   const topics = [topicOf(sampler.fork(MAIN_TOPIC), MAIN_TOPIC, cluster, options.mayBeUnclean)]
   if (sampler.chance('second', SECOND_TOPIC_PERMILLE)) {

@@ -1,4 +1,4 @@
-import { Cluster, type Lane, type Target } from '../../../src/client/network/cluster.ts'
+import { Cluster, type Lane, type RequestTarget } from '../../../src/client/network/cluster.ts'
 import type { Call, CallDone } from '../../../src/client/network/broker-channel.ts'
 import { parseClientConfig, type Properties } from '../../../src/client/client-config.ts'
 import { MetadataUpdater } from '../../../src/client/network/metadata-updater.ts'
@@ -115,7 +115,12 @@ export class ClientLink {
     return this.cluster.metadata.topic(topic)?.partitions.length ?? 0
   }
 
-  request<Req, Res>(to: Target, lane: Lane, call: Call<Req, Res>, done: CallDone<Res>): void {
+  request<Req, Res>(
+    to: RequestTarget,
+    lane: Lane,
+    call: Call<Req, Res>,
+    done: CallDone<Res>,
+  ): void {
     this.cluster.request(to, lane, call, (error, response, version) => {
       if (!this.#isClosed) done(error, response, version)
     })

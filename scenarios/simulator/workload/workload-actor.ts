@@ -2,11 +2,11 @@ import { assert } from '../../../src/base/assert.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Random } from '../../../src/ports/random.ts'
-import type { History } from '../history/history.ts'
+import type { OperationHistory } from '../history/history.ts'
 import type { Actor } from '../run/backend.ts'
 
 export interface WorkloadContext {
-  readonly history: History
+  readonly history: OperationHistory
   readonly bootstrap: readonly Address[]
   readonly random: Random
 }

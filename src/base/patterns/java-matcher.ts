@@ -8,7 +8,7 @@ const BASE_STEPS = 1_000_000
 const STEPS_PER_CHARACTER = 10
 const NONE = -1
 
-export interface Program {
+export interface CompiledPattern {
   readonly source: string
   readonly start: Instruction
   readonly hasBackreference: boolean
@@ -43,7 +43,7 @@ const UNSET: Group = { start: NONE, end: NONE, openedAt: NONE }
  * invalid with backreferences, so every method also throws `PatternError` at a step limit.
  */
 export class JavaMatcher {
-  readonly #program: Program
+  readonly #program: CompiledPattern
   readonly #characters: readonly string[]
   readonly #text: readonly number[]
   readonly #maxSteps: number
@@ -52,7 +52,7 @@ export class JavaMatcher {
   #previousEnd = 0
   #searchFrom = 0
 
-  constructor(program: Program, text: string) {
+  constructor(program: CompiledPattern, text: string) {
     this.#program = program
     this.#characters = Array.from(text)
     this.#text = this.#characters.map((character) => character.codePointAt(0) ?? 0)

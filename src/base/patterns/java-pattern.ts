@@ -1,5 +1,5 @@
 import { compileJavaPattern } from './java-compiler.ts'
-import { JavaMatcher, type Program } from './java-matcher.ts'
+import { JavaMatcher, type CompiledPattern } from './java-matcher.ts'
 import { parseJavaPattern } from './java-parser.ts'
 import { catchPatternError, PatternError } from './pattern-error.ts'
 
@@ -16,7 +16,7 @@ export class JavaPattern {
   readonly groupCount: number
   /** The number of elements after counted repetitions are expanded. */
   readonly size: number
-  readonly #program: Program
+  readonly #program: CompiledPattern
   readonly #groupNames: ReadonlyMap<string, number>
 
   constructor(source: string) {

@@ -11,7 +11,7 @@ export interface AssignorMember {
   readonly generation?: number
 }
 
-export type Assignment = ReadonlyMap<string, readonly TopicPartition[]>
+export type AssignmentByMember = ReadonlyMap<string, readonly TopicPartition[]>
 
 /** A client-side assignor. Every member appears in the result, even with no partitions. */
 export interface Assignor {
@@ -23,7 +23,7 @@ export interface Assignor {
   assign(
     partitionCounts: ReadonlyMap<string, number>,
     members: readonly AssignorMember[],
-  ): Assignment
+  ): AssignmentByMember
 }
 
 /** Java's RangeAssignor, without rack awareness. */

@@ -13,7 +13,7 @@ import { backoffMs, type BackoffOptions, type RetryOptions } from '../retry.ts'
 import { securedNetwork, type ClientNetwork } from '../security/secured-network.ts'
 
 /** A broker ID, any reachable broker, or the controller named in the metadata. */
-export type Target = BrokerId | 'any' | 'controller'
+export type RequestTarget = BrokerId | 'any' | 'controller'
 
 /**
  * Each lane has its own connection to a broker. A broker handles one request per connection at a
@@ -115,14 +115,19 @@ export class Cluster {
    * Fails fast if the broker is unknown or in reconnect backoff: with the authentication error that
    * caused the backoff, or else with `ConnectionError`.
    */
-  request<Req, Res>(to: Target, lane: Lane, call: Call<Req, Res>, done: CallDone<Res>): void {
+  request<Req, Res>(
+    to: RequestTarget,
+    lane: Lane,
+    call: Call<Req, Res>,
+    done: CallDone<Res>,
+  ): void {
     const channel = this.#channel(to, lane)
     if (channel instanceof Error) return this.#later(() => done(channel, null, -1))
     channel.request(call, done)
   }
 
   requestOneWay<Req, Res>(
-    to: Target,
+    to: RequestTarget,
     lane: Lane,
     call: Call<Req, Res>,
     done: (error: Error | null) => void,
@@ -187,7 +192,7 @@ export class Cluster {
     for (const channel of channels) channel.close()
   }
 
-  #channel(to: Target, lane: Lane): BrokerChannel | Error {
+  #channel(to: RequestTarget, lane: Lane): BrokerChannel | Error {
     if (this.#isClosed) return new ConnectionError('the client is closed')
     const peer = this.#choose(to)
     if (peer instanceof Error) return peer
@@ -204,7 +209,7 @@ export class Cluster {
     return this.#open(peer, lane)
   }
 
-  #choose(to: Target): Peer | Error {
+  #choose(to: RequestTarget): Peer | Error {
     const { nodes, controllerId } = this.metadata
     if (typeof to === 'number') {
       const node = nodes.get(to) ?? this.#bootstrap.find((each) => each.id === to)

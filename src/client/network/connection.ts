@@ -16,7 +16,11 @@ import type { ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../wire/request.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 import { KafkaError } from '../kafka-error.ts'
-import { mismatchHint, tlsAlertError, type Progress } from '../security/protocol-mismatch.ts'
+import {
+  mismatchHint,
+  tlsAlertError,
+  type HandshakeProgress,
+} from '../security/protocol-mismatch.ts'
 import { SaslSession } from '../security/sasl-session.ts'
 import type { ClientNetwork } from '../security/secured-network.ts'
 
@@ -93,7 +97,7 @@ export class ClientConnection {
   /** When the timer fires, or `Infinity` if it is not set. */
   #wakeAtMs = Infinity
   #isBlocked = false
-  #progress: Progress = 'none'
+  #progress: HandshakeProgress = 'none'
   #securityHint: string | null = null
   #throttle: { readonly timer: Timer; readonly untilMs: number } | null = null
   /** Whether the chunk being decoded still belongs to the network. */

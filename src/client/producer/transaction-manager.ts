@@ -20,7 +20,7 @@ const FATAL_FOR_BATCHES: ReadonlySet<number> = new Set([
 /** Protocol 2 (KIP-890) bumps the producer epoch after every transaction. */
 export type TransactionProtocol = 1 | 2
 
-export type TransactionState =
+export type ProducerTransactionState =
   | 'UNINITIALIZED'
   | 'INITIALIZING'
   | 'READY'
@@ -31,16 +31,17 @@ export type TransactionState =
   | 'FATAL_ERROR'
 
 /** Valid transitions. In addition, any state can move to FATAL_ERROR. */
-const NEXT_STATES: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
-  UNINITIALIZED: ['INITIALIZING'],
-  INITIALIZING: ['READY', 'ABORTABLE_ERROR'],
-  READY: ['IN_TRANSACTION'],
-  IN_TRANSACTION: ['COMMITTING_TRANSACTION', 'ABORTING_TRANSACTION', 'ABORTABLE_ERROR'],
-  COMMITTING_TRANSACTION: ['READY', 'INITIALIZING', 'ABORTABLE_ERROR'],
-  ABORTING_TRANSACTION: ['READY', 'INITIALIZING', 'ABORTABLE_ERROR'],
-  ABORTABLE_ERROR: ['ABORTING_TRANSACTION', 'ABORTABLE_ERROR'],
-  FATAL_ERROR: [],
-}
+const NEXT_STATES: Readonly<Record<ProducerTransactionState, readonly ProducerTransactionState[]>> =
+  {
+    UNINITIALIZED: ['INITIALIZING'],
+    INITIALIZING: ['READY', 'ABORTABLE_ERROR'],
+    READY: ['IN_TRANSACTION'],
+    IN_TRANSACTION: ['COMMITTING_TRANSACTION', 'ABORTING_TRANSACTION', 'ABORTABLE_ERROR'],
+    COMMITTING_TRANSACTION: ['READY', 'INITIALIZING', 'ABORTABLE_ERROR'],
+    ABORTING_TRANSACTION: ['READY', 'INITIALIZING', 'ABORTABLE_ERROR'],
+    ABORTABLE_ERROR: ['ABORTING_TRANSACTION', 'ABORTABLE_ERROR'],
+    FATAL_ERROR: [],
+  }
 
 export interface TransactionManagerOptions {
   readonly cluster: Cluster
@@ -74,7 +75,7 @@ export class TransactionManager implements ProducerIds {
   readonly isTransactional = true
   readonly #options: TransactionManagerOptions
   readonly #requests: TransactionRequests
-  #state: TransactionState = 'UNINITIALIZED'
+  #state: ProducerTransactionState = 'UNINITIALIZED'
   #error: Error | null = null
   #id: ProducerIdAndEpoch | null = null
   #isProtocol2 = false
@@ -94,7 +95,7 @@ export class TransactionManager implements ProducerIds {
     this.#requests = new TransactionRequests(options)
   }
 
-  get state(): TransactionState {
+  get state(): ProducerTransactionState {
     return this.#state
   }
 
@@ -341,13 +342,13 @@ export class TransactionManager implements ProducerIds {
     if (wasInFlight && !this.#isProtocol2) this.#needsEpochBump = true
   }
 
-  #transitionTo(to: TransactionState): void {
+  #transitionTo(to: ProducerTransactionState): void {
     assert(NEXT_STATES[this.#state].includes(to), `invalid transition from ${this.#state} to ${to}`)
     this.#state = to
   }
 
   /** Returns the error that prevents `operation`, which is valid in `states`. */
-  #checkState(states: readonly TransactionState[], operation: string): Error | null {
+  #checkState(states: readonly ProducerTransactionState[], operation: string): Error | null {
     if (this.#state === 'FATAL_ERROR') return this.#error
     const isBlocked = this.#pending !== null && operation !== 'send'
     const isEnding = this.#pending !== null && this.#pending.name !== 'sendOffsetsToTransaction'
@@ -368,7 +369,12 @@ export class TransactionManager implements ProducerIds {
    * Returns true if the caller must run the operation. Otherwise `done` waits for the same pending
    * operation, or is called because the state is invalid or there is nothing to do.
    */
-  #begin(name: string, states: readonly TransactionState[], done: Done, isEmpty = false): boolean {
+  #begin(
+    name: string,
+    states: readonly ProducerTransactionState[],
+    done: Done,
+    isEmpty = false,
+  ): boolean {
     if (this.#pending?.name === name) {
       this.#wait(this.#pending, done)
       return false

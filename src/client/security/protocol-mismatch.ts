@@ -5,7 +5,7 @@ const TLS_ALERT_RECORD = 0x15
 const TLS_MAJOR_VERSION = 3
 
 /** The most advanced response that a connection has received. */
-export type Progress = 'none' | 'api-versions' | 'established'
+export type HandshakeProgress = 'none' | 'api-versions' | 'established'
 
 /** Recognizes the alert with which a TLS listener responds to a plaintext request. */
 export function tlsAlertError(firstBytes: Buffer, address: string): TlsError | null {
@@ -19,7 +19,7 @@ export function tlsAlertError(firstBytes: Buffer, address: string): TlsError | n
  */
 export function mismatchHint(
   security: ConnectionSecurity | undefined,
-  progress: Progress,
+  progress: HandshakeProgress,
 ): string | null {
   if (progress === 'established') return null
   if (progress === 'api-versions') {

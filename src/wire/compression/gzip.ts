@@ -1,5 +1,5 @@
 import { constants, createGunzip, gunzipSync, gzipSync } from 'node:zlib'
-import type { Output } from './output.ts'
+import type { DecompressedOutput } from './output.ts'
 import { ZlibContext } from './zlib-context.ts'
 
 const context = new ZlibContext({
@@ -14,6 +14,6 @@ export function gzip(bytes: Buffer, level?: number): Buffer {
   return level === undefined ? gzipSync(bytes) : gzipSync(bytes, { level })
 }
 
-export function gunzip(bytes: Buffer, output: Output): void {
+export function gunzip(bytes: Buffer, output: DecompressedOutput): void {
   context.decompress(bytes, output)
 }

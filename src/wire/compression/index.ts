@@ -12,7 +12,7 @@ import {
   gzip,
 } from '#compression'
 import { toWireError } from './compression-errors.ts'
-import { Output } from './output.ts'
+import { DecompressedOutput } from './output.ts'
 
 export { OutputTooLargeError } from './compression-errors.ts'
 
@@ -59,11 +59,11 @@ export function decompressBorrowed(
   return codec === 0 ? bytes : decompressToOutput(codec, bytes, maxBytes).borrow()
 }
 
-function decompressToOutput(codec: number, bytes: Buffer, maxBytes: number): Output {
+function decompressToOutput(codec: number, bytes: Buffer, maxBytes: number): DecompressedOutput {
   const name = CODEC_NAMES[codec]
   if (name === undefined) throw new WireError(`unknown compression codec ${codec}`)
 
-  const output = new Output(name, maxBytes)
+  const output = new DecompressedOutput(name, maxBytes)
   try {
     if (name === 'gzip') gunzip(bytes, output)
     else if (name === 'snappy') decompressSnappy(bytes, output)

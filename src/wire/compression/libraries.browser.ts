@@ -2,7 +2,7 @@
 // and different bytes would change a simulation's trace.
 import { gzip as deflate, Inflate } from 'pako3'
 import { ConfigError, WireError } from '../../base/errors.ts'
-import type { Output } from './output.ts'
+import type { DecompressedOutput } from './output.ts'
 
 export const [compressSnappy, decompressSnappy] = [reject('snappy'), reject('snappy')]
 export const [compressLz4, decompressLz4] = [reject('lz4'), reject('lz4')]
@@ -13,7 +13,7 @@ export function gzip(bytes: Buffer, level = -1): Buffer {
   return Buffer.from(deflate(bytes, { level }))
 }
 
-export function gunzip(bytes: Buffer, output: Output): void {
+export function gunzip(bytes: Buffer, output: DecompressedOutput): void {
   const inflate = new Inflate()
   inflate.onData = (chunk) => output.append(chunk)
   inflate.push(bytes, true)

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import type * as Lz4 from 'lz4-napi'
 import { copyInto } from '../../base/buffer-pool.ts'
 import { lazyPackage, packageFilePath } from '../../base/lazy-package.ts'
-import type { Output } from './output.ts'
+import type { DecompressedOutput } from './output.ts'
 
 const WORD_BYTES = 4
 /** An upper bound on the format's compression ratio. */
@@ -43,7 +43,11 @@ let compiled: object | undefined
 let decoder: BlockDecoder | null | undefined
 
 /** Throws the library's error for an invalid block. */
-export function decompressLz4Block(block: Buffer, blockBytesMax: number, output: Output): void {
+export function decompressLz4Block(
+  block: Buffer,
+  blockBytesMax: number,
+  output: DecompressedOutput,
+): void {
   if (decoder === undefined || (decoder !== null && decoder.blockBytesMax < blockBytesMax)) {
     decoder = createDecoder(blockBytesMax)
   }

@@ -3,7 +3,7 @@ import { WireError } from '../../base/errors.ts'
 import { lazyPackage } from '../../base/lazy-package.ts'
 import { xxhash32 } from '../../base/xxhash.ts'
 import { decompressLz4Block } from './lz4-block.ts'
-import type { Output } from './output.ts'
+import type { DecompressedOutput } from './output.ts'
 
 const lz4 = lazyPackage<typeof Lz4>('lz4-napi')
 const MAGIC = 0x184d_2204
@@ -47,7 +47,7 @@ export function withLz4Checksum(frame: Buffer, kind: 'standard' | 'broken'): Buf
  * Reads one frame. As in Kafka, blocks must be independent, header and block checksums are
  * verified, and the content checksum is ignored.
  */
-export function decompressLz4(bytes: Buffer, output: Output): void {
+export function decompressLz4(bytes: Buffer, output: DecompressedOutput): void {
   const header = readFrameHeader(bytes)
   let position = header.blocksAt
   for (;;) {

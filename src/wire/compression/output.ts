@@ -8,7 +8,7 @@ export const RETAINED_BYTES_MAX = 8 * 1024 * 1024
 let retained: Buffer | null = null
 
 /** Collects the decompressed bytes of one batch in memory that the next batch overwrites. */
-export class Output {
+export class DecompressedOutput {
   readonly #codec: string
   readonly #maxBytes: number
   #memory = (retained ??= Buffer.allocUnsafeSlow(INITIAL_BYTES))

@@ -1,6 +1,6 @@
 import { WireError } from '../../base/errors.ts'
 import { Reader } from '../reader.ts'
-import type { Output } from './output.ts'
+import type { DecompressedOutput } from './output.ts'
 import { compressSnappyBlock, decompressSnappyBlock } from './snappy-block.ts'
 
 /** The snappy-java stream header: the magic, the version and the minimum compatible version. */
@@ -24,7 +24,7 @@ export function compressSnappy(bytes: Buffer): Buffer {
 }
 
 /** Reads a snappy-java stream, or a single raw block as sent by librdkafka and franz-go. */
-export function decompressSnappy(bytes: Buffer, output: Output): void {
+export function decompressSnappy(bytes: Buffer, output: DecompressedOutput): void {
   if (isXerial(bytes, 0)) decompressXerial(bytes, output)
   else decompressBlock(bytes, output)
 }
@@ -36,7 +36,7 @@ function isXerial(bytes: Buffer, position: number): boolean {
   return bytes.compare(XERIAL_HEADER, 0, XERIAL_MAGIC_BYTES, position, magicEnd) === 0
 }
 
-function decompressXerial(bytes: Buffer, output: Output): void {
+function decompressXerial(bytes: Buffer, output: DecompressedOutput): void {
   const reader = new Reader(bytes)
   while (reader.remaining > 0) {
     if (isXerial(bytes, reader.position)) reader.advance(XERIAL_HEADER.length)
@@ -44,7 +44,7 @@ function decompressXerial(bytes: Buffer, output: Output): void {
   }
 }
 
-function decompressBlock(bytes: Buffer, output: Output): void {
+function decompressBlock(bytes: Buffer, output: DecompressedOutput): void {
   const outputBytes = new Reader(bytes).unsignedVarint()
   if (outputBytes > output.allowedBytes || outputBytes > bytes.length * EXPANSION_MAX) {
     throw new WireError(`snappy block declares an excessive size of ${outputBytes} bytes`)

@@ -1,5 +1,5 @@
 import type { Gunzip, ZstdDecompress } from 'node:zlib'
-import { Output, RETAINED_BYTES_MAX } from './output.ts'
+import { DecompressedOutput, RETAINED_BYTES_MAX } from './output.ts'
 
 const SAMPLE = Buffer.from('The context is tried on this text.')
 
@@ -52,7 +52,7 @@ export class ZlibContext {
     this.#format = format
   }
 
-  decompress(input: Buffer, output: Output): void {
+  decompress(input: Buffer, output: DecompressedOutput): void {
     this.#isUsable ??= this.#trySample()
 
     const start = output.length
@@ -66,7 +66,7 @@ export class ZlibContext {
   /** Uses the context twice. It runs before the first input, so the caller's output is still empty. */
   #trySample(): boolean {
     const input = this.#format.compressSync(SAMPLE)
-    const output = new Output('sample', 2 * SAMPLE.length)
+    const output = new DecompressedOutput('sample', 2 * SAMPLE.length)
     try {
       const isRead = [input, input].every((each) => this.#decompressInContext(each, output))
       return isRead && output.borrow().equals(Buffer.concat([SAMPLE, SAMPLE]))
@@ -76,7 +76,7 @@ export class ZlibContext {
   }
 
   /** Returns false unless the context has read the whole input. */
-  #decompressInContext(input: Buffer, output: Output): boolean {
+  #decompressInContext(input: Buffer, output: DecompressedOutput): boolean {
     const stream = this.#stream ?? this.#format.createStream().on('error', () => undefined)
     const start = output.length
 
@@ -93,7 +93,7 @@ export class ZlibContext {
     return isComplete
   }
 
-  #write(stream: Stream, input: Buffer, output: Output): boolean {
+  #write(stream: Stream, input: Buffer, output: DecompressedOutput): boolean {
     const { _handle: handle, _writeState: unused } = stream
     if (handle?.writeSync === undefined || handle.reset === undefined || !unused) return false
 

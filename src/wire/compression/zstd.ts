@@ -1,6 +1,6 @@
 import { constants, createZstdDecompress, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { WireError } from '../../base/errors.ts'
-import type { Output } from './output.ts'
+import type { DecompressedOutput } from './output.ts'
 import { ZlibContext } from './zlib-context.ts'
 
 const FRAME_MAGIC = 0xfd2f_b528
@@ -27,7 +27,7 @@ export function compressZstd(bytes: Buffer, level?: number): Buffer {
 }
 
 /** Accepts concatenated and skippable frames, whereas `node:zlib` stops after the first frame. */
-export function decompressZstd(bytes: Buffer, output: Output): void {
+export function decompressZstd(bytes: Buffer, output: DecompressedOutput): void {
   let position = 0
   do {
     const end = frameEnd(bytes, position)

@@ -1,6 +1,6 @@
 import type { CodeLanguage } from '../../model/round-code.ts'
 
-export interface Token {
+export interface HighlightToken {
   readonly text: string
   readonly kind?: (typeof KINDS)[number]
 }
@@ -14,8 +14,8 @@ const PATTERNS: Readonly<Record<CodeLanguage, RegExp>> = {
 }
 
 /** Splits one line into tokens whose texts add up to the line. */
-export function highlight(line: string, language: CodeLanguage): readonly Token[] {
-  const tokens: Token[] = []
+export function highlight(line: string, language: CodeLanguage): readonly HighlightToken[] {
+  const tokens: HighlightToken[] = []
   let end = 0
 
   for (const { 0: text, index, groups } of line.matchAll(PATTERNS[language])) {

@@ -11,7 +11,7 @@ import {
   changedSettings,
   SettingsDialog,
   taughtSettings,
-  type Settings,
+  type LessonSettingValues,
 } from './lesson-settings.tsx'
 import type { Course } from './use-course.ts'
 import { Welcome } from './welcome.tsx'
@@ -19,7 +19,7 @@ import { Welcome } from './welcome.tsx'
 /** The panel shows the message of a command that rejects. */
 export interface LessonCommands {
   /** Starts or restarts a lesson. `settings` has only the values that differ from the defaults. */
-  start(name: string, settings: Settings): Promise<unknown>
+  start(name: string, settings: LessonSettingValues): Promise<unknown>
   /** `choice` is an index into the round's choices. */
   predict(choice: number): Promise<unknown>
   nextRound(): Promise<unknown>

@@ -4,11 +4,11 @@ import type { LessonProgress, SettingState } from '../../model/lesson-state.ts'
 import { findUntaughtTerms, stepOf } from '../../model/taught.ts'
 import { Dialog } from '../../../dashboard/app/index.ts'
 
-export type Settings = Readonly<Record<string, string>>
+export type LessonSettingValues = Readonly<Record<string, string>>
 
 interface SettingsDialogProps {
   readonly settings: readonly SettingState[]
-  readonly onRun: (settings: Settings) => unknown
+  readonly onRun: (settings: LessonSettingValues) => unknown
   readonly onClose: () => void
 }
 
@@ -79,7 +79,7 @@ export function taughtSettings(progress: LessonProgress): readonly SettingState[
 }
 
 /** The settings that differ from their defaults. */
-export function changedSettings(settings: readonly SettingState[]): Settings {
+export function changedSettings(settings: readonly SettingState[]): LessonSettingValues {
   const changed = settings.filter(({ value, defaultValue }) => value !== defaultValue)
   return Object.fromEntries(changed.map(({ id, value }) => [id, value]))
 }

@@ -1,5 +1,5 @@
 import { messageOf, parseFragment } from '../../../dashboard/app/index.ts'
-import type { Player, Run } from './player.ts'
+import type { PagePlayer, PlayedRun } from './player.ts'
 import {
   DEFAULT_SEED,
   formatRunRequest,
@@ -30,15 +30,18 @@ export function linkToRun(request: RunRequest): string {
  * chooses has one history entry. Going back to another view of the same run leaves the run alone.
  */
 export class AddressBar {
-  readonly #player: Player
+  readonly #player: PagePlayer
   readonly #onRefusal: (message: string | null) => void
   #visit: string | null = null
   #loading = 0
-  #written: { readonly run: Run | null; readonly atMs: number } = { run: null, atMs: -Infinity }
+  #written: { readonly run: PlayedRun | null; readonly atMs: number } = {
+    run: null,
+    atMs: -Infinity,
+  }
   #timer: number | undefined
 
   /** `onRefusal` receives the reason why a URL was refused, and null when a run has begun. */
-  constructor(player: Player, onRefusal: (message: string | null) => void) {
+  constructor(player: PagePlayer, onRefusal: (message: string | null) => void) {
     this.#player = player
     this.#onRefusal = onRefusal
   }

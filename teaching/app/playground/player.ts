@@ -27,11 +27,11 @@ const NOTHING: Pick<PlayerState, 'frame' | 'feed' | 'activity'> = {
   activity: {},
 }
 
-export type Run = Omit<Update, 'patch' | 'feed' | 'activity' | 'message' | 'incident'>
+export type PlayedRun = Omit<Update, 'patch' | 'feed' | 'activity' | 'message' | 'incident'>
 
 export interface PlayerState {
   /** Null until the first run has begun. */
-  readonly run: Run | null
+  readonly run: PlayedRun | null
   /** Counts the runs that were begun. */
   readonly runNumber: number
   readonly isFromLink: boolean
@@ -76,7 +76,7 @@ export function isRecording({ lesson }: ActivityState): boolean {
  * Moves the playhead of a `PlaygroundApi`, one call at a time, and keeps the state at the playhead.
  * A command resolves when its seek has ended, and rejects if the worker rejects it.
  */
-export class Player {
+export class PagePlayer {
   state: PlayerState = {
     run: null,
     runNumber: 0,

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Dialog, messageOf, Problem } from '../../../dashboard/app/index.ts'
-import type { Run } from './player.ts'
+import type { PlayedRun } from './player.ts'
 import { MAX_SEED } from './run-request.ts'
 import { formatPlayhead } from './speed.ts'
 import type { Controls } from './use-playground.ts'
@@ -15,7 +15,7 @@ const SHORTCUTS = [
 ] as const
 
 interface RunDialogProps {
-  readonly run: Run
+  readonly run: PlayedRun
   readonly isRecorded: boolean
   readonly controls: Controls
   readonly onClose: () => void

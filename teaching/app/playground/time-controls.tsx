@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import { IconButton, SpeedSelect } from '../../../dashboard/app/index.ts'
-import { awaitsResult, type PlayerState, type Run } from './player.ts'
+import { awaitsResult, type PlayerState, type PlayedRun } from './player.ts'
 import { formatPlayhead, nextSpeed, SPEEDS } from './speed.ts'
 import type { Controls } from './use-playground.ts'
 
@@ -79,7 +79,7 @@ export function PlayButton({ state, controls }: PlayButtonProps): JSX.Element {
 }
 
 interface ScrubberProps {
-  readonly run: Run | null
+  readonly run: PlayedRun | null
   readonly controls: Controls
 }
 

@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import type { Catalogue } from '../../model/playground.ts'
 import { messageOf } from '../../../dashboard/app/index.ts'
 import { AddressBar } from './address-bar.ts'
-import { Player, type PlayerState } from './player.ts'
+import { PagePlayer, type PlayerState } from './player.ts'
 import { DEFAULT_SEED, WELCOME, type RunRequest } from './run-request.ts'
 import { startWorker } from './start-worker.ts'
 import { connectWorker } from './worker-client.ts'
@@ -13,7 +13,7 @@ const NO_CATALOGUE: Catalogue = { lessons: [], challenges: [], scenarios: [] }
 
 /** The parts of the page that never change. */
 export interface Controls {
-  readonly player: Player
+  readonly player: PagePlayer
   readonly addressBar: AddressBar
   /** Shows the message if the command rejects. */
   readonly attempt: (command: Promise<unknown>) => void
@@ -38,7 +38,7 @@ export function usePlayground(startLesson: string | undefined): Playground {
   const [api] = useState(() => connectWorker(startWorker, setFailure))
 
   const [controls] = useState<Controls>(() => {
-    const player = new Player(api)
+    const player = new PagePlayer(api)
     const addressBar = new AddressBar(player, (reason) =>
       setProblem(reason && shorten(`This link was refused. ${reason}`)),
     )

@@ -1,5 +1,5 @@
-import type { Frame, NodeState, PartitionState } from '../../../dashboard/model/index.ts'
-import type { Endpoint } from '../../../failures/history/traffic.ts'
+import type { Frame, NodeState, FramePartition } from '../../../dashboard/model/index.ts'
+import type { MessageEndpoint } from '../../../failures/history/traffic.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventFields, EventKind } from '../../../src/ports/events.ts'
@@ -40,10 +40,10 @@ export type LessonNode = Pick<
 >
 
 /** The part of a frame that lessons read. */
-export interface ClusterState {
+export interface LessonClusterState {
   readonly nodes: readonly LessonNode[]
   readonly partitions: readonly Pick<
-    PartitionState,
+    FramePartition,
     'topic' | 'partition' | 'leader' | 'leaderEpoch' | 'isr' | 'replicas'
   >[]
 }
@@ -105,7 +105,7 @@ export interface LessonHost {
   amendFrame: (frame: Frame) => Frame
   /** No running process has this name. It is `HARNESS`, or the client ID to show. */
   startProcess(name: string): HostProcess
-  state(): Promise<ClusterState>
+  state(): Promise<LessonClusterState>
   /** The latest events of this kind since the attempt began, oldest first. */
   events<Kind extends EventKind>(kind: Kind): readonly LessonEvent<Kind>[]
   /** Adds a line to the event feed. */
@@ -113,7 +113,7 @@ export interface LessonHost {
   /** Resolves when the action is complete. Does nothing if the node is already in that state. */
   controlNode(id: number, action: NodeAction): Promise<void>
   /** Blocks both directions between a node and each of the peers, which are nodes or processes. */
-  cut(node: number, peers: readonly Endpoint[], label: string): LessonFault
+  cut(node: number, peers: readonly MessageEndpoint[], label: string): LessonFault
   /** Withholds the leader's Fetch responses. Removing the fault discards them. */
   stallFollowers(leader: number, followers: readonly number[], label: string): LessonFault
   /** The process's next request of this API is handled, but its connection then breaks. */

@@ -1,6 +1,6 @@
 import { ReceivedRecords, withClients } from '../../../dashboard/frames/client-records.ts'
 import { isInternal } from '../../../failures/history/service-topics.ts'
-import type { Frame, PartitionState } from '../../../dashboard/model/index.ts'
+import type { Frame, FramePartition } from '../../../dashboard/model/index.ts'
 import type { ClientState } from '../../../failures/history/traffic.ts'
 import type { IsolationLevel } from '../../../src/client/index.ts'
 import type { LessonClient } from './lesson-client.ts'
@@ -55,7 +55,7 @@ export class LessonPicture {
 
 /** An open transaction is routine, until it keeps other records from a consumer. */
 function explainOpenTransaction(
-  { topic, leader, replicas }: PartitionState,
+  { topic, leader, replicas }: FramePartition,
   clients: readonly LessonClient[],
 ): string | undefined {
   const log = replicas.find(({ broker }) => broker === leader)?.log

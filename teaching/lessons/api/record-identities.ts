@@ -5,7 +5,7 @@ import type { ConsumerRecord, ProducerRecord, RecordMetadata } from '../../../sr
 
 const LOG_APPEND_TIME = 1
 
-export interface Send {
+export interface LessonSend {
   readonly id: number
   readonly content: string
   readonly timestampMs: number
@@ -25,15 +25,15 @@ export class RecordIdentities {
   /** The connector that writes each topic whose records all differ. */
   readonly connectors: Map<string, string> = new Map()
   readonly #ledger: RecordLedger
-  readonly #byContent = new Map<string, Send[]>()
-  readonly #byPlace = new Map<string, { readonly send: Send; readonly topicId: string }>()
+  readonly #byContent = new Map<string, LessonSend[]>()
+  readonly #byPlace = new Map<string, { readonly send: LessonSend; readonly topicId: string }>()
 
   constructor(ledger: RecordLedger) {
     this.#ledger = ledger
   }
 
   /** Null once the ledger is full. */
-  add(client: string, record: ProducerRecord, timestampMs: number): Send | null {
+  add(client: string, record: ProducerRecord, timestampMs: number): LessonSend | null {
     if (this.#ledger.isFull) return null
 
     const content = contentOf(record.topic, record)
@@ -72,7 +72,7 @@ export class RecordIdentities {
   }
 
   /** Returns the ID that the response acknowledges. The logs must have been inspected. */
-  acknowledge(sent: Send, place: Place): number {
+  acknowledge(sent: LessonSend, place: Place): number {
     const { content, timestampMs } = sent
     const candidates = [
       this.#byPlace.get(keyOf(content, place))?.send,
@@ -89,12 +89,12 @@ export class RecordIdentities {
     return this.#byPlace.get(keyOf(contentOf(record.topic, record), record))?.send.id ?? null
   }
 
-  #sendsOf(content: string, timestampMs: number | null): readonly Send[] {
+  #sendsOf(content: string, timestampMs: number | null): readonly LessonSend[] {
     const sends = this.#byContent.get(content) ?? []
     return timestampMs === null ? sends : sends.filter((each) => each.timestampMs === timestampMs)
   }
 
-  #chooseOwner(sends: readonly Send[]): Send | undefined {
+  #chooseOwner(sends: readonly LessonSend[]): LessonSend | undefined {
     const unplaced = sends.find(({ places }) => places === 0)
     if (unplaced !== undefined) return unplaced
 

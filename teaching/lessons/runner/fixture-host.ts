@@ -3,7 +3,7 @@ import type { Cluster } from '../../../fixture/index.ts'
 import { OWN_CLIENT_ID, workerScope } from '../../../fixture/internal.ts'
 import { attempt } from '../../../src/base/attempt.ts'
 import type { Exhibit, Frame } from '../../../dashboard/model/index.ts'
-import type { CutState, Endpoint } from '../../../failures/history/traffic.ts'
+import type { CutState, MessageEndpoint } from '../../../failures/history/traffic.ts'
 import { withStalls } from '../../../dashboard/frames/frame-stalls.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { EventKind } from '../../../src/ports/events.ts'
@@ -12,7 +12,7 @@ import type { ApiName } from '../../../src/wire/request.ts'
 import type { LessonEnvironment } from '../api/environment.ts'
 import {
   HARNESS,
-  type ClusterState,
+  type LessonClusterState,
   type HostProcess,
   type LessonConnect,
   type LessonEvent,
@@ -114,7 +114,7 @@ export class FixtureHost implements LessonHost {
     return this.amendFrame({ ...frame, partitions, exhibits: this.exhibits() })
   }
 
-  state(): Promise<ClusterState> {
+  state(): Promise<LessonClusterState> {
     this.counter.update()
     return this.#source.frame()
   }
@@ -137,7 +137,7 @@ export class FixtureHost implements LessonHost {
     await this.change(broker[action]())
   }
 
-  cut(node: number, peers: readonly Endpoint[], label: string): LessonFault {
+  cut(node: number, peers: readonly MessageEndpoint[], label: string): LessonFault {
     return this.k.cut({ between: [node, peers], optional: true, label })
   }
 

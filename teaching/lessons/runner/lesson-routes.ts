@@ -1,9 +1,16 @@
-import { NUMBER, OBJECT, optional, route, STRING, type Route } from '../../../fixture/internal.ts'
+import {
+  NUMBER,
+  OBJECT,
+  optional,
+  route,
+  STRING,
+  type ControlRoute,
+} from '../../../fixture/internal.ts'
 import type { Configs } from '../api/settings.ts'
 import type { LiveLessons } from './live-lessons.ts'
 
 /** `GET /lessons` and the commands respond with the `LessonState`. */
-export function lessonRoutes(live: LiveLessons): readonly Route[] {
+export function lessonRoutes(live: LiveLessons): readonly ControlRoute[] {
   const { runner } = live
   return [
     route('GET /lessons', 'The lessons and the progress.', {}, () => runner.state),

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
-import type { Outcome, Recording } from '../../../dashboard/model/index.ts'
+import type { RecordedOutcome, Recording } from '../../../dashboard/model/index.ts'
 import { Recorder } from '../../../dashboard/frames/recorder.ts'
 import type { FixtureHost } from './fixture-host.ts'
 
@@ -8,7 +8,7 @@ const POLL_MS = 20
 /** A lesson's own view is a chart, which should grow smoothly. */
 const EXHIBIT_INTERVAL_MS = 100
 /** The lesson panel reports a round's result. */
-const NO_VERDICT: Outcome = {
+const NO_VERDICT: RecordedOutcome = {
   verdict: 'pass',
   summary: '',
   details: [],

@@ -3,10 +3,10 @@ import type { ChallengeState } from '../../model/sandbox.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
-import type { Activity, Stage } from '../activity.ts'
+import type { Activity, ActivityStage } from '../activity.ts'
 import { SandboxActivity, TOPIC } from '../sandbox/sandbox-activity.ts'
 import { CHALLENGES, type Challenge } from './challenges.ts'
-import { ClientRecords, readLogs, type Evidence } from './evidence.ts'
+import { ClientRecords, readLogs, type ChallengeEvidence } from './evidence.ts'
 import { FaultTest, TEST_RECORDS } from './fault-test.ts'
 
 /** The checkers need every record, so a challenge limits their number instead of their age. */
@@ -26,7 +26,7 @@ export function challengeFactory(name: string, seed: number): () => Activity {
 
 /** A sandbox with one partition, which b1 leads at first, and a checker that watches it. */
 class ChallengeActivity implements Activity {
-  readonly stage: Stage
+  readonly stage: ActivityStage
   readonly #challenge: Challenge
   readonly #records = new ClientRecords()
   readonly #activity: SandboxActivity
@@ -147,7 +147,7 @@ class ChallengeActivity implements Activity {
     return groups.reduce((sum, { skipped }) => sum + skipped, counts.lost + counts.duplicated)
   }
 
-  #readEvidence(): Evidence | null {
+  #readEvidence(): ChallengeEvidence | null {
     const { backend } = this.stage
     const { acknowledged, processed } = this.#records
     const logs = readLogs(backend, TOPIC)

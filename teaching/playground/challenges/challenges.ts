@@ -6,7 +6,7 @@ import type {
 } from '../../model/sandbox.ts'
 import { durability, groupDelivery } from '../../../scenarios/simulator/index.ts'
 import { findDuplicated, findMissing } from './comparisons.ts'
-import { violationOf, type Evidence } from './evidence.ts'
+import { violationOf, type ChallengeEvidence } from './evidence.ts'
 
 export interface Challenge {
   readonly name: string
@@ -21,7 +21,7 @@ export interface Challenge {
   readonly consumer?: Partial<ConsumerSettings>
   readonly allowed: readonly SandboxAction['kind'][]
   /** Returns the violation that solves the challenge, or null. A `fault-test` must find none. */
-  readonly judge: ((evidence: Evidence) => string | null) | 'fault-test'
+  readonly judge: ((evidence: ChallengeEvidence) => string | null) | 'fault-test'
 }
 
 const SETTINGS = ['set', 'set-topic', 'send'] as const

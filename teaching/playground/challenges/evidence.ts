@@ -1,7 +1,7 @@
 import { LogReader } from '../../ledger/log-reader.ts'
 import type { PlacedRecord, RecordListener } from '../../ledger/record-counter.ts'
 import {
-  History,
+  OperationHistory,
   HistoryIndex,
   invariantLabel,
   newestView,
@@ -35,7 +35,7 @@ export class ClientRecords implements RecordListener {
 }
 
 /** The input of the checkers, for one topic that keeps all of its records. */
-export interface Evidence {
+export interface ChallengeEvidence {
   readonly backend: SimBackend
   readonly topic: string
   readonly acknowledged: readonly AcknowledgedRecord[]
@@ -51,7 +51,7 @@ export interface LeaderRecord extends PlacedRecord {
 }
 
 /** Returns null unless every partition's elected leader is running, and knows that it leads. */
-export function readLogs({ cluster }: SimBackend, topic: string): Evidence['logs'] | null {
+export function readLogs({ cluster }: SimBackend, topic: string): ChallengeEvidence['logs'] | null {
   const partitions = newestView(cluster)?.image.topicsByName.get(topic)?.partitions
   if (partitions === undefined) return null
   const logs: (readonly LeaderRecord[])[] = []
@@ -75,7 +75,7 @@ export function readLogs({ cluster }: SimBackend, topic: string): Evidence['logs
  * Applies one of the simulator's rules as if no fault and no setting excused a violation, with every
  * group expected to be at-least-once. Returns the first violation, or null.
  */
-export function violationOf(rule: HistoryRule, evidence: Evidence): string | null {
+export function violationOf(rule: HistoryRule, evidence: ChallengeEvidence): string | null {
   const { backend, topic, delivered } = evidence
   const workload = [...delivered.keys()].map((name) =>
     groupPlan({ name, groupId: name, topic, members: 1 }),
@@ -91,8 +91,8 @@ export function violationOf(rule: HistoryRule, evidence: Evidence): string | nul
 }
 
 /** The rules identify a record by its offset, so here any copy of a record stands for the others. */
-function historyOf({ topic, acknowledged, delivered, logs }: Evidence): History {
-  const history = new History(() => 0)
+function historyOf({ topic, acknowledged, delivered, logs }: ChallengeEvidence): OperationHistory {
+  const history = new OperationHistory(() => 0)
   const copies = new Map(logs.flat().map((record) => [record.id, record]))
   for (const { id, acks, ...place } of acknowledged) {
     const { partition, offset } = copies.get(id) ?? place

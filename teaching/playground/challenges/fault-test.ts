@@ -3,7 +3,7 @@ import type { Fault, SimBackend } from '../../../scenarios/simulator/index.ts'
 import { TOPIC } from '../sandbox/sandbox-activity.ts'
 import type { SandboxProducer } from '../sandbox/sandbox-producer.ts'
 import { findDuplicated, findMissing } from './comparisons.ts'
-import type { Evidence } from './evidence.ts'
+import type { ChallengeEvidence } from './evidence.ts'
 
 const LEADER = `leader(${TOPIC}-0)`
 const FOLLOWER = `follower(${TOPIC}-0,0)`
@@ -81,7 +81,7 @@ export class FaultTest {
   }
 
   /** Null until the cluster has recovered and the result is certain. */
-  result(readEvidence: () => Evidence | null): TestResult | null {
+  result(readEvidence: () => ChallengeEvidence | null): TestResult | null {
     const lastId = this.#lastId
     const isOverdue = this.#backend.nowMs() - this.#startMs >= LIMIT_MS
     const problem = lastId === null ? null : this.#backend.pending()

@@ -8,7 +8,7 @@ import { EMPTY_FRAME, type Exhibit } from '../../../dashboard/model/index.ts'
 import type { LessonSummary } from '../../model/lesson-state.ts'
 import type { Action, ActivityState } from '../../model/playground.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
-import type { Activity, Stage } from '../activity.ts'
+import type { Activity, ActivityStage } from '../activity.ts'
 import { playRecording } from './recorded-lesson.ts'
 import { RECORDINGS } from './recordings.ts'
 import { SimLessonHost } from './sim-host.ts'
@@ -45,7 +45,7 @@ export function lessonFactory(
 
 /** One attempt at a lesson on a simulated cluster, or at its recording on an empty stage. */
 class LessonActivity implements Activity {
-  readonly stage: Stage
+  readonly stage: ActivityStage
   onStep: (() => void) | null = null
   readonly #incidents: IncidentLog
   readonly #runner: LessonRunner

@@ -2,7 +2,7 @@ import { readNodeStatus } from '../../../broker/index.ts'
 import {
   HARNESS,
   LESSON_PROPERTIES,
-  type ClusterState,
+  type LessonClusterState,
   type HostProcess,
   type LessonConnect,
   type LessonEvent,
@@ -15,7 +15,7 @@ import { apiOf } from '../../lessons/api/produce-connections.ts'
 import type { LessonCluster } from '../../lessons/index.ts'
 import { ClusterObserver } from '../../../dashboard/frames/cluster-observer.ts'
 import type { FaultState, Frame, WorkerState } from '../../../dashboard/model/index.ts'
-import type { Endpoint } from '../../../failures/history/traffic.ts'
+import type { MessageEndpoint } from '../../../failures/history/traffic.ts'
 import {
   bootstrapServers,
   nodeIdIn,
@@ -29,7 +29,7 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventKind, NodeEvent } from '../../../src/ports/events.ts'
 import type { Network } from '../../../src/ports/network.ts'
 import type { ApiName } from '../../../src/wire/request.ts'
-import type { Stage } from '../activity.ts'
+import type { ActivityStage } from '../activity.ts'
 import { ConnectWorkers } from '../connect-workers.ts'
 import { startStage, type StageShape } from '../stage.ts'
 
@@ -45,7 +45,7 @@ interface SimFault extends LessonFault {
  * harness and of its own processes, so everything that waits for a node polls on the harness's clock.
  */
 export class SimLessonHost implements LessonHost {
-  readonly stage: Stage
+  readonly stage: ActivityStage
   readonly clock: Clock
   readonly stepMs = 1000
   amendFrame: (frame: Frame) => Frame = (frame) => frame
@@ -108,7 +108,7 @@ export class SimLessonHost implements LessonHost {
   }
 
   /** The first call waits for the cluster to start. */
-  async state(): Promise<ClusterState> {
+  async state(): Promise<LessonClusterState> {
     await (this.#started ??= this.#start())
     const { cluster } = this.stage.backend
     const nodes = cluster.nodes.map(({ name, nodeId: id, isBroker }) => {
@@ -160,7 +160,7 @@ export class SimLessonHost implements LessonHost {
     }
   }
 
-  cut(node: number, peers: readonly Endpoint[], label: string): LessonFault {
+  cut(node: number, peers: readonly MessageEndpoint[], label: string): LessonFault {
     const own = this.#machineName(node)
     const undos = peers
       .map((peer) => this.#machineName(peer))
@@ -321,7 +321,7 @@ export class SimLessonHost implements LessonHost {
     if (kept.push({ node, fields } as LessonEvent) > KEPT_EVENTS) kept.shift()
   }
 
-  #machineName(endpoint: Endpoint): string {
+  #machineName(endpoint: MessageEndpoint): string {
     const { cluster } = this.stage.backend
     if (typeof endpoint === 'string') return endpoint
     const node = cluster.nodes.find(({ nodeId }) => nodeId === endpoint)

@@ -4,7 +4,7 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { LessonEnvironment } from '../../lessons/api/environment.ts'
 import type { Lesson } from '../../lessons/api/lesson.ts'
 import { startWelcomeTraffic } from '../../lessons/welcome.ts'
-import type { Activity, Stage } from '../activity.ts'
+import type { Activity, ActivityStage } from '../activity.ts'
 import { listPageLessons } from './lesson-activity.ts'
 import { SimLessonHost } from './sim-host.ts'
 
@@ -13,7 +13,7 @@ const PAUSE_MS = 100
 
 /** The cluster of the first screen, on which no lesson has started. */
 export class WelcomeActivity implements Activity {
-  readonly stage: Stage
+  readonly stage: ActivityStage
   phase: Activity['phase'] = 'preparing'
   readonly #lesson: LessonState
 

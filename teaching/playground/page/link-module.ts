@@ -10,7 +10,7 @@ export const MODULES = '__kafketteModules'
 const DEFAULT = '__kafketteDefault'
 
 /** A module's index in `MODULES`, and the names that it exports. */
-export interface Namespace {
+export interface ModuleNamespace {
   readonly index: number
   readonly names: readonly string[]
 }
@@ -25,7 +25,7 @@ type Edit = readonly [start: number, end: number, text: string]
  */
 export function linkModule(
   { code, program }: ParsedModule,
-  imported: ReadonlyMap<Literal, Namespace>,
+  imported: ReadonlyMap<Literal, ModuleNamespace>,
 ): { readonly source: string; readonly names: readonly string[] } {
   const linker = new Linker(imported)
   const edits = [
@@ -50,9 +50,9 @@ export function linkModule(
 class Linker {
   readonly imports: Bindings = new Map()
   readonly exports: Bindings = new Map()
-  readonly #imported: ReadonlyMap<Literal, Namespace>
+  readonly #imported: ReadonlyMap<Literal, ModuleNamespace>
 
-  constructor(imported: ReadonlyMap<Literal, Namespace>) {
+  constructor(imported: ReadonlyMap<Literal, ModuleNamespace>) {
     this.#imported = imported
   }
 
@@ -102,7 +102,7 @@ class Linker {
     ]
   }
 
-  #find(specifier: Literal): Namespace {
+  #find(specifier: Literal): ModuleNamespace {
     return present(this.#imported.get(specifier), 'an imported module')
   }
 

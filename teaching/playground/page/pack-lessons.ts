@@ -6,7 +6,7 @@ import type { Literal } from 'acorn'
 import * as api from '../../lessons/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { attempt } from '../../../src/base/attempt.ts'
-import { linkModule, MODULES, type Namespace } from './link-module.ts'
+import { linkModule, MODULES, type ModuleNamespace } from './link-module.ts'
 import { LOADER } from './packed-lessons.ts'
 import { findPageProblems } from './page-problems.ts'
 import { locate, parseModule, type ParsedModule } from './parse-module.ts'
@@ -39,12 +39,12 @@ export function packLessons(files: readonly string[]): PackedLessons {
 
 class Packer {
   /** By real path. Null while the module's own imports are being added. */
-  readonly modules = new Map<string, Namespace | null>()
+  readonly modules = new Map<string, ModuleNamespace | null>()
   /** In the order of evaluation. */
   readonly statements: string[] = []
   readonly warnings: string[] = []
 
-  add(file: string): Namespace {
+  add(file: string): ModuleNamespace {
     if (!isFile(file)) throw new ConfigError(`${file} is not a file`)
     const path = realpathSync(file)
     const known = this.modules.get(path)
@@ -54,7 +54,7 @@ class Packer {
     }
     this.modules.set(path, null)
     const module = parseModule(file)
-    const imports = new Map<Literal, Namespace>()
+    const imports = new Map<Literal, ModuleNamespace>()
     for (const node of module.program.body) {
       if ('source' in node && node.source) {
         imports.set(node.source, this.#addImport(module, path, node.source))
@@ -71,7 +71,7 @@ class Packer {
     return namespace
   }
 
-  #addImport(module: ParsedModule, path: string, literal: Literal): Namespace {
+  #addImport(module: ParsedModule, path: string, literal: Literal): ModuleNamespace {
     const specifier = String(literal.value)
     if (specifier === API) return { index: 0, names: Object.keys(api) }
     const where = `${locate(module, literal)}: cannot import "${specifier}"`

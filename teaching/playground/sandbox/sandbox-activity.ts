@@ -2,7 +2,7 @@ import type { CounterOptions } from '../../ledger/record-counter.ts'
 import type { Action, ActivityState } from '../../model/playground.ts'
 import type { ConsumerSettings, ProducerSettings } from '../../model/sandbox.ts'
 import { activeController, type NewTopic } from '../../../scenarios/simulator/index.ts'
-import type { Activity, Stage } from '../activity.ts'
+import type { Activity, ActivityStage } from '../activity.ts'
 import { startStage } from '../stage.ts'
 import type { SandboxProducer } from './sandbox-producer.ts'
 import { topicPlan } from './sandbox-topics.ts'
@@ -37,7 +37,7 @@ export interface SandboxStart extends CounterOptions {
 
 /** Three brokers, a topic, a producer and a group. It is ready once a record has been processed. */
 export class SandboxActivity implements Activity {
-  readonly stage: Stage
+  readonly stage: ActivityStage
   readonly sandbox: Sandbox
   /** The first producer; null while the topic is being created. */
   producer: SandboxProducer | null = null

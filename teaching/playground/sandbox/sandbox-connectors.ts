@@ -5,7 +5,7 @@ import { createConnector } from '../../../scenarios/simulator/index.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
-import type { Stage } from '../activity.ts'
+import type { ActivityStage } from '../activity.ts'
 import { ConnectWorkers } from '../connect-workers.ts'
 import { ID_HEADER, recordName } from './record-id.ts'
 import type { SandboxCounter } from './sandbox-counter.ts'
@@ -19,7 +19,7 @@ export function isConnectTopic(name: string): boolean {
 
 /** The sandbox's Connect cluster, whose connectors report to the record counter. */
 export class SandboxConnectors {
-  readonly #stage: Stage
+  readonly #stage: ActivityStage
   readonly #counter: SandboxCounter
   readonly #connectors = new Map<string, SandboxConnector>()
   /** For each source, the ID of the record at each source offset. */
@@ -28,7 +28,7 @@ export class SandboxConnectors {
   #workerCount = 0
   #added = 0
 
-  constructor(stage: Stage, counter: SandboxCounter) {
+  constructor(stage: ActivityStage, counter: SandboxCounter) {
     this.#stage = stage
     this.#counter = counter
   }

@@ -32,7 +32,7 @@ const CLOSE_TIMEOUT_MS = 5000
 
 export const DEFAULT_CONSUMER: ConsumerSettings = { commit: 'after', processing: '0' }
 
-export interface Subscription {
+export interface SandboxSubscription {
   readonly topic: string
   readonly group: string
   readonly protocol: GroupProtocol
@@ -54,7 +54,7 @@ interface Process {
 /** An application that polls, processes and commits in a loop. */
 export class SandboxConsumer implements ClientApplication {
   readonly name: string
-  readonly subscription: Subscription
+  readonly subscription: SandboxSubscription
   error: string | null = null
   readonly #context: ClientContext
   readonly #received = new ReceivedRecords()
@@ -62,7 +62,11 @@ export class SandboxConsumer implements ClientApplication {
   #process: Process | null = null
   #isStopping = false
 
-  constructor(context: ClientContext, subscription: Subscription, settings: ConsumerSettings) {
+  constructor(
+    context: ClientContext,
+    subscription: SandboxSubscription,
+    settings: ConsumerSettings,
+  ) {
     this.name = context.name
     this.subscription = subscription
     this.#context = context

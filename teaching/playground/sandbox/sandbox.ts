@@ -13,11 +13,11 @@ import {
 } from '../../model/sandbox.ts'
 import type { SimBackend } from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
-import type { Stage } from '../activity.ts'
+import type { ActivityStage } from '../activity.ts'
 import { OFFERED_FAULTS } from './offered-faults.ts'
 import type { ClientApplication, ClientContext } from './sandbox-client.ts'
 import { isConnectTopic, SandboxConnectors } from './sandbox-connectors.ts'
-import { DEFAULT_CONSUMER, SandboxConsumer, type Subscription } from './sandbox-consumer.ts'
+import { DEFAULT_CONSUMER, SandboxConsumer, type SandboxSubscription } from './sandbox-consumer.ts'
 import { SandboxCounter } from './sandbox-counter.ts'
 import { SandboxFaults } from './sandbox-faults.ts'
 import { DEFAULT_PRODUCER, SandboxProducer } from './sandbox-producer.ts'
@@ -37,7 +37,7 @@ export class Sandbox {
   readonly #removed = new Set<string>()
   #notice: SandboxState['notice'] = null
 
-  constructor(stage: Stage, options: CounterOptions = {}) {
+  constructor(stage: ActivityStage, options: CounterOptions = {}) {
     const { backend } = stage
     this.#backend = backend
     this.counter = new SandboxCounter(backend, (group) => this.heldBy(group), options)
@@ -97,7 +97,7 @@ export class Sandbox {
     return this.#start(new SandboxProducer(context, topic, { ...DEFAULT_PRODUCER, ...settings }))
   }
 
-  addConsumer(subscription: Subscription, settings: Partial<ConsumerSettings> = {}): void {
+  addConsumer(subscription: SandboxSubscription, settings: Partial<ConsumerSettings> = {}): void {
     this.#assertMayJoin(subscription)
     const context = this.#nextClient('consumer')
     this.#start(new SandboxConsumer(context, subscription, { ...DEFAULT_CONSUMER, ...settings }))
@@ -189,7 +189,7 @@ export class Sandbox {
   }
 
   /** A group's counts are right only if the sandbox sees all of its members. */
-  #assertMayJoin({ group, protocol }: Subscription): void {
+  #assertMayJoin({ group, protocol }: SandboxSubscription): void {
     const { workload } = this.#backend.plan
     if (workload.some((plan) => Object.values(plan).includes(group))) {
       throw new ConfigError(`The scenario uses the name "${group}". Choose another group.`)

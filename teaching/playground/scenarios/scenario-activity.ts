@@ -9,7 +9,7 @@ import {
 } from '../../../scenarios/catalogue/playground.ts'
 import { describeCheck } from '../../../dashboard/frames/describe-check.ts'
 import type { Action, ActivityState, Catalogue } from '../../model/playground.ts'
-import type { Outcome } from '../../../dashboard/model/index.ts'
+import type { RecordedOutcome } from '../../../dashboard/model/index.ts'
 import { RunFeed } from '../../../dashboard/frames/run-feed.ts'
 import * as plans from '../../../scenarios/catalogue/plans.ts'
 import {
@@ -17,11 +17,11 @@ import {
   SimObserver,
   SimRun,
   type RunResult,
-  type Wait,
+  type SimulationWait,
 } from '../../../scenarios/simulator/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
-import type { Activity, Stage } from '../activity.ts'
+import type { Activity, ActivityStage } from '../activity.ts'
 import { Sandbox } from '../sandbox/sandbox.ts'
 import { needsNativeCodec, withGzip } from './page-compression.ts'
 
@@ -55,8 +55,8 @@ export function scenarioFactory(name: string, seed: number): () => Activity {
 
 /** Runs a plan as `kafkette scenario` does in mode `sim`. The cluster outlives the verdict. */
 class ScenarioActivity implements Activity {
-  readonly stage: Stage
-  readonly waits: { current: Wait | null; resume(isMet: boolean): void }
+  readonly stage: ActivityStage
+  readonly waits: { current: SimulationWait | null; resume(isMet: boolean): void }
   phase: Activity['phase'] = 'preparing'
   readonly #scenario: PlanScenario
   readonly #steps: ReturnType<SimRun['steps']>
@@ -65,7 +65,7 @@ class ScenarioActivity implements Activity {
   #events: ObservedEvent[] = []
   /** Whether the viewer acted before the scenario ended. */
   #isChanged = false
-  #outcome: Outcome | null = null
+  #outcome: RecordedOutcome | null = null
 
   constructor(scenario: PlanScenario, seed: number) {
     const plan = scenario.plan(seed)
@@ -117,7 +117,7 @@ class ScenarioActivity implements Activity {
     this.phase = 'waiting'
   }
 
-  #judge(result: RunResult): Outcome {
+  #judge(result: RunResult): RecordedOutcome {
     const { traceHash, atMs } = result
     const isOriginal = this.#scenario.simulate === null
     const scenario = isOriginal ? this.#scenario : { ...this.#scenario, expect: [], invariants: [] }

@@ -8,7 +8,7 @@ import {
   transactional,
 } from '../../../scenarios/catalogue/lib/plan-builders.ts'
 import { checkHistory, type CheckOutcome } from '../../../scenarios/simulator/checks/index.ts'
-import { History } from '../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../scenarios/simulator/history/history.ts'
 import { actorOf } from '../../../scenarios/simulator/history/process-name.ts'
 import { budgetOf } from '../../../scenarios/simulator/plan/fault-budget.ts'
 import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
@@ -84,7 +84,7 @@ export class BackgroundLoad {
   constructor(cluster: MixedCluster) {
     this.#cluster = cluster
     this.#context = {
-      history: new History(() => performance.now()),
+      history: new OperationHistory(() => performance.now()),
       bootstrap: cluster.bootstrap,
       random: SimRandom.ofSeed(LOAD_PLAN.seed),
     }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { expect, onTestFinished } from 'vitest'
-import { Player } from '../../../teaching/app/playground/player.ts'
+import { PagePlayer } from '../../../teaching/app/playground/player.ts'
 import { parseRunRequest } from '../../../teaching/app/playground/run-request.ts'
 import { Playground } from '../../../teaching/playground/playground.ts'
 import { openPage } from './browser.ts'
@@ -87,7 +87,7 @@ export async function readTrace(page: Page) {
 /** Repeats the page's link in Node, expects the page's trace hash, and returns Node's state. */
 export async function expectSameRunInNode(page: Page) {
   const { hash, url } = await readTrace(page)
-  const player = new Player(new Playground())
+  const player = new PagePlayer(new Playground())
   await player.load(parseRunRequest(queryOf(url))!)
   expect(await player.traceHash(), `the trace hash of ${url}`).toBe(hash)
   expect(player.state.run).toMatchObject({ error: null, warning: null })

@@ -2,7 +2,7 @@ import {
   GroupCoordinator,
   type GroupClient,
   type GroupCoordinatorOptions,
-  type Respond,
+  type RespondFromGroup,
 } from '../../../broker/group/group-coordinator.ts'
 import {
   DEFAULT_GROUP_CONFIG,
@@ -216,7 +216,7 @@ export class GroupWorld {
     api: Api<Req, Res>,
     version: number,
     request: NoInfer<Input<Req>>,
-    handle: (coordinator: GroupCoordinator, request: Req, respond: Respond<Res>) => void,
+    handle: (coordinator: GroupCoordinator, request: Req, respond: RespondFromGroup<Res>) => void,
   ): Held<Res> {
     const held = new Held<Res>()
     const decoded = decodeFromBuffer(

@@ -1,10 +1,10 @@
 import type { Address } from '../../../src/ports/network.ts'
-import { writeMessage, writeWrapper, type Message } from '../../../src/wire/message-set.ts'
+import { writeMessage, writeWrapper, type LegacyMessage } from '../../../src/wire/message-set.ts'
 import { produceApi } from '../../../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../../../src/wire/messages/01-fetch.ts'
 import { ask } from './raw-client.ts'
 
-export const MESSAGE: Message = {
+export const MESSAGE: LegacyMessage = {
   offset: 0,
   magic: 1,
   codec: 0,

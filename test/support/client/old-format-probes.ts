@@ -11,7 +11,7 @@ import {
   unwrapMessage,
   writeMessage,
   writeWrapper,
-  type Message,
+  type LegacyMessage,
 } from '../../../src/wire/message-set.ts'
 import { listOffsetsApi } from '../../../src/wire/messages/02-list-offsets.ts'
 import { offsetCommitApi } from '../../../src/wire/messages/08-offset-commit.ts'
@@ -28,8 +28,8 @@ import { fetchRaw, MESSAGE, messageSet, produceRaw } from './message-sets.ts'
 import { ask } from './raw-client.ts'
 
 const VALUES = ['a', 'bb', 'ccc']
-const message = (fields: Partial<Message>): Buffer => writeMessage({ ...MESSAGE, ...fields })
-const gzipped = (inner: Buffer, fields: Partial<Message> = {}): Buffer =>
+const message = (fields: Partial<LegacyMessage>): Buffer => writeMessage({ ...MESSAGE, ...fields })
+const gzipped = (inner: Buffer, fields: Partial<LegacyMessage> = {}): Buffer =>
   writeWrapper({ ...MESSAGE, codec: 1, ...fields }, inner)
 const batch = (fields: Partial<BatchInput> = {}): Buffer =>
   writeBatch({ timestampMs: 1000, records: [MESSAGE, MESSAGE], ...fields })

@@ -2,7 +2,7 @@
 // that a test can interrupt a task at each step.
 import type { FileSystem } from '../../../connectors/hdfs/file-system.ts'
 import { createHdfsTask } from '../../../connectors/hdfs/hdfs-task.ts'
-import type { Bucket, Metadata } from '../../../connectors/s3/bucket.ts'
+import type { Bucket, ObjectMetadata } from '../../../connectors/s3/bucket.ts'
 import { createS3Task } from '../../../connectors/s3/s3-task.ts'
 import type { SpooledFile } from '../../../connectors/storage/spool.ts'
 import type { SinkTask } from '../../../connect/api/plugin-types.ts'
@@ -24,7 +24,7 @@ export class MemoryS3 implements MemoryStore {
     'keys.format.class': 'io.confluent.connect.s3.format.json.JsonFormat',
     'headers.format.class': 'io.confluent.connect.s3.format.json.JsonFormat',
   }
-  readonly objects = new Map<string, { readonly text: string; readonly metadata: Metadata }>()
+  readonly objects = new Map<string, { readonly text: string; readonly metadata: ObjectMetadata }>()
 
   createTask(gate: Gate): SinkTask {
     const { objects } = this

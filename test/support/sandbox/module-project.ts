@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { format } from 'node:util'
 import { onTestFinished } from 'vitest'
 import { parseNodeCommand } from '../../../scenarios/sandbox/modules/node-command.ts'
-import { Program, type ModuleHost } from '../../../scenarios/sandbox/modules/program.ts'
+import { CompiledService, type ModuleHost } from '../../../scenarios/sandbox/modules/program.ts'
 
 /** A service in a temporary directory, which is deleted after the test. */
 export class ModuleProject {
@@ -30,8 +30,8 @@ export class ModuleProject {
     return this
   }
 
-  program(command: string): Program {
-    return new Program(parseNodeCommand(command.split(' '), this.directory, {}))
+  program(command: string): CompiledService {
+    return new CompiledService(parseNodeCommand(command.split(' '), this.directory, {}))
   }
 
   runInNode(args: string): string[] {
@@ -42,7 +42,7 @@ export class ModuleProject {
 
 /** Runs the program on the real built-in modules, and returns the lines that it logs. */
 export async function runProgram(
-  program: Program,
+  program: CompiledService,
   host: Partial<ModuleHost> = {},
 ): Promise<string[]> {
   const lines: string[] = []

@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises'
 import { FileSystem } from '../../../scenarios/sandbox/files/file-system.ts'
 import { installSandbox } from '../../../scenarios/sandbox/host.ts'
 import { parseNodeCommand } from '../../../scenarios/sandbox/modules/node-command.ts'
-import { Program } from '../../../scenarios/sandbox/modules/program.ts'
+import { CompiledService } from '../../../scenarios/sandbox/modules/program.ts'
 import { ServiceProcess, type ProcessExit } from '../../../scenarios/sandbox/service-process.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 
@@ -25,7 +25,7 @@ export interface Outcome {
 
 const started: WeakRef<ServiceProcess>[] = []
 
-async function run(job: Job, program: Program): Promise<Outcome[]> {
+async function run(job: Job, program: CompiledService): Promise<Outcome[]> {
   const world = new SimWorld({ seed: 1 })
   const files = new FileSystem()
   const outcomes = Array.from({ length: job.instances ?? 1 }, (): Outcome => ({ output: '' }))
@@ -65,7 +65,7 @@ async function run(job: Job, program: Program): Promise<Outcome[]> {
 installSandbox()
 const results: Outcome[][][] = []
 for (const job of JSON.parse(await text(process.stdin)) as Job[]) {
-  const program = new Program(
+  const program = new CompiledService(
     parseNodeCommand(['node', ...(job.flags ?? []), job.file], process.cwd(), {}),
   )
   results.push([await run(job, program), await run(job, program)])

@@ -3,18 +3,18 @@
 import { setImmediate } from 'node:timers/promises'
 import { queryObjects } from 'node:v8'
 import { SimulatedRun } from '../../../scenarios/chaos/simulation/run/simulated-run.ts'
-import { Session } from '../../../scenarios/chaos/simulation/search/session.ts'
+import { SearchSession } from '../../../scenarios/chaos/simulation/search/session.ts'
 import { subjectOf } from '../../../scenarios/chaos/simulation/subject.ts'
 import { installSandbox } from '../../../scenarios/sandbox/host.ts'
-import { Program } from '../../../scenarios/sandbox/modules/program.ts'
+import { CompiledService } from '../../../scenarios/sandbox/modules/program.ts'
 import { assert } from '../../../src/base/assert.ts'
 
 const SCHEDULES = 10
 
 installSandbox()
 const subject = subjectOf(JSON.parse(process.argv[2]!), 1)
-const program = new Program(subject.command)
-const session = new Session(subject, { program, registry: null, onEvent() {}, print() {} })
+const program = new CompiledService(subject.command)
+const session = new SearchSession(subject, { program, registry: null, onEvent() {}, print() {} })
 
 const lesson = await session.learn()
 assert('sample' in lesson, `the service has no baseline: ${JSON.stringify(lesson)}`)

@@ -1,4 +1,7 @@
-import { History, type HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
+import {
+  OperationHistory,
+  type HistoryEntry,
+} from '../../../scenarios/simulator/history/history.ts'
 import type {
   Operation,
   PollOperation,
@@ -20,7 +23,7 @@ type OperationOf<Op extends Operation['op'], Each = Operation> = Each extends Op
 /** Real brokers in a simulated world, with a history and one node per actor. */
 export class ChaosWorld {
   readonly cluster: SimCluster
-  readonly history: History
+  readonly history: OperationHistory
   readonly context: WorkloadContext
   readonly admin: SimClient
 
@@ -34,7 +37,7 @@ export class ChaosWorld {
     const { seed = 1, brokers = 3, properties = {} } = options
     this.cluster = new SimCluster({ seed, brokers, properties })
     const { world } = this.cluster
-    this.history = new History(() => world.scheduler.nowMs)
+    this.history = new OperationHistory(() => world.scheduler.nowMs)
     this.context = {
       history: this.history,
       bootstrap: this.cluster.bootstrap(),

@@ -1,7 +1,7 @@
 import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
 import type { Plan } from '../../../scenarios/simulator/plan/plan.ts'
 import type { ProducerPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
-import type { RunResult, Verdict } from '../../../scenarios/simulator/run/run-result.ts'
+import type { RunResult, SimulationVerdict } from '../../../scenarios/simulator/run/run-result.ts'
 
 export function producerPlan(changes: Partial<ProducerPlan> = {}): ProducerPlan {
   return {
@@ -55,7 +55,7 @@ export function chaosPlan(changes: Partial<Plan> = {}): Plan {
 /** A fake run result. */
 export function runResult(
   plan: Plan,
-  verdict: Verdict,
+  verdict: SimulationVerdict,
   invariant: string | null = null,
   changes: Partial<RunResult> = {},
 ): RunResult {

@@ -3,7 +3,10 @@ import {
   type CheckOutcome,
   type HistoryEvidence,
 } from '../../../scenarios/simulator/checks/index.ts'
-import { History, type HistoryEntry } from '../../../scenarios/simulator/history/history.ts'
+import {
+  OperationHistory,
+  type HistoryEntry,
+} from '../../../scenarios/simulator/history/history.ts'
 import type {
   CommitOperation,
   OwnershipOperation,
@@ -99,7 +102,7 @@ export type Row = readonly [offset: number, value: string, key?: string]
 /** Builds a scripted history, one entry per millisecond. */
 export class HistoryScript {
   #nowMs = 0
-  readonly history = new History(() => (this.#nowMs += 1))
+  readonly history = new OperationHistory(() => (this.#nowMs += 1))
   readonly #sends = new Map<
     number,
     { readonly process: string; readonly operation: SendOperation }

@@ -17,11 +17,11 @@ import { topicConfigOf } from '../../../broker/replica/topic-config.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
-import { History } from '../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../scenarios/simulator/history/history.ts'
 import type { Invariant } from '../../../scenarios/simulator/invariants.ts'
 import { createStateChecks } from '../../../scenarios/simulator/state/create-state-checks.ts'
 import type {
-  ClusterState,
+  CheckedCluster,
   StateCheck,
   StateReport,
 } from '../../../scenarios/simulator/state/state-check.ts'
@@ -163,14 +163,14 @@ export class StateBench implements StateReport {
   readonly messages: string[] = []
   readonly counts = new Map<Invariant, number>()
   isMetadataLost = false
-  readonly history = new History(() => this.world.scheduler.nowMs)
+  readonly history = new OperationHistory(() => this.world.scheduler.nowMs)
   readonly checks: readonly StateCheck[]
   /** Suppresses events while a node is being constructed. */
   #isQuiet = false
 
   constructor(options: { readonly readsFiles?: boolean; readonly nodes?: number } = {}) {
     const { readsFiles = true } = options
-    const state: ClusterState = {
+    const state: CheckedCluster = {
       nowMs: () => this.world.scheduler.nowMs,
       nodes: this.nodes,
       budget: this.budget,

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { inspect } from 'node:util'
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
-import { Session } from '../../../bench/cluster/session.ts'
+import { BenchSession } from '../../../bench/cluster/session.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { ConfigResourceType } from '../../../src/client/index.ts'
 import { kafkette, kafketteWith } from '../../support/process/cli-process.ts'
@@ -309,7 +309,7 @@ it('keeps secrets out of the reports and the replay of "chaos"', async () => {
 
 it('keeps secrets out of a benchmark report', async () => {
   const hooks = { version: '1', signal: new AbortController().signal, progress: () => undefined }
-  const session = await Session.open({ runs: 1, set: { 'sasl.jaas.config': JAAS } }, hooks)
+  const session = await BenchSession.open({ runs: 1, set: { 'sasl.jaas.config': JAAS } }, hooks)
   expect(session.report('startup', []).settings.brokerProperties).toMatchObject({
     'sasl.jaas.config': '[hidden]',
   })

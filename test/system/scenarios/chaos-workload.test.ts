@@ -1,6 +1,6 @@
 // The chaos workload's clients behave the same over real TCP as in simulation.
 import { describe, expect, it } from 'vitest'
-import { History } from '../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../scenarios/simulator/history/history.ts'
 import type { WorkloadPlan } from '../../../scenarios/simulator/plan/workload-plan.ts'
 import { createActors } from '../../../scenarios/simulator/workload/create-actors.ts'
 import { FinalReader } from '../../../scenarios/simulator/workload/consumer/final-reader.ts'
@@ -79,7 +79,7 @@ describe('chaos workload over TCP', () => {
     await createTopics(cluster)
     const clock = new NodeClock()
     const startMs = clock.monoMs()
-    const history = new History(() => clock.monoMs() - startMs)
+    const history = new OperationHistory(() => clock.monoMs() - startMs)
     const bootstrap = cluster.brokers.map(({ host, port }) => ({ host, port }))
     const context = { history, bootstrap, random: new NodeRandom() }
     const actors = PLANS.flatMap((plan) => createActors(plan, context))
@@ -109,7 +109,7 @@ function reach(what: string, isReached: () => boolean): Promise<unknown> {
   return until({ what, timeoutMs: LIMIT_MS }, isReached)
 }
 
-function check(history: History): void {
+function check(history: OperationHistory): void {
   expect(historyProblems(history.entries)).toEqual([])
   const log = new Map<string, string>()
   for (const { operation } of history.entries) {

@@ -1,7 +1,7 @@
 // The parts of each release's sample that open without a cluster. See test/compatibility.
 import { copyFileSync, readFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { Baseline } from '../../../bench/baseline/baseline.ts'
+import { BenchBaseline } from '../../../bench/baseline/baseline.ts'
 import type { Report } from '../../../bench/report/report.ts'
 import { topicConfigDef } from '../../../broker/config/config.ts'
 import { CODECS } from '../../../broker/config/policy/policy-options.ts'
@@ -121,7 +121,9 @@ describe.each(releasesSince('da99d549'))('the platform data of %s', (release) =>
 
   it('keeps the figures of a benchmark baseline', () => {
     const file = 'platform/baseline.json'
-    const { figures, notes } = new Baseline({ files: [file] }).compare(readJson(file) as Report)
+    const { figures, notes } = new BenchBaseline({ files: [file] }).compare(
+      readJson(file) as Report,
+    )
     expect(figures).toContainEqual(
       expect.objectContaining({ figure: 'mbPerSecond', changePercent: 0 }),
     )
@@ -148,7 +150,7 @@ describe.each(releasesSince('da99d549'))('the platform data of %s', (release) =>
 it.each(releasesSince('ebabd2137'))('keeps the figures of a service baseline of %s', (release) => {
   extract(samplePath(release, 'user-files.json.gz'), '.')
   const file = 'service-baseline.json'
-  const { figures, notes } = new Baseline({ files: [file] }).compare(readJson(file) as Report)
+  const { figures, notes } = new BenchBaseline({ files: [file] }).compare(readJson(file) as Report)
 
   expect(figures).toContainEqual(
     expect.objectContaining({ figure: 'recordsPerSecond', changePercent: 0 }),

@@ -1,6 +1,6 @@
 // With a pattern that backtracks, each of these inputs blocks the event loop for minutes.
 import { expect, it } from 'vitest'
-import { VersionRange } from '../../../connect/config/version-range.ts'
+import { PluginVersionRange } from '../../../connect/config/version-range.ts'
 import { stacksOf } from '../../../connect/runtime/errors/failure-trace.ts'
 import { castPlugins } from '../../../connect/transforms/cast.ts'
 import { replaceFieldPlugins } from '../../../connect/transforms/replace-field.ts'
@@ -14,7 +14,7 @@ it('trims a config value with a long run of spaces', () => {
 })
 
 it.each(['(', ' '])('parses a version range with a long run of "%s"', (character) => {
-  expect(VersionRange.parse(`[${longRun(character)}`)?.includes('1')).toBe(false)
+  expect(PluginVersionRange.parse(`[${longRun(character)}`)?.includes('1')).toBe(false)
 })
 
 it('rejects a field mapping with a long run of colons', () => {

@@ -7,7 +7,7 @@ import {
   translateService,
   withHostPaths,
   type BrokerService,
-  type Service,
+  type ImageService,
 } from '../../../containers/images/index.ts'
 import { parseServerProperties } from '../../../fixture/internal.ts'
 import { parseJaasEntry } from '../../../src/base/jaas-config.ts'
@@ -21,7 +21,13 @@ interface Given {
   readonly files?: Readonly<Record<string, string>>
 }
 
-function translate({ image, hostname = 'k', env = '', command = [], files = {} }: Given): Service {
+function translate({
+  image,
+  hostname = 'k',
+  env = '',
+  command = [],
+  files = {},
+}: Given): ImageService {
   const entries = [...env.matchAll(/(\S+?)=(\S*)/g)].map(([, name, value]) => [
     name!,
     value!.replaceAll('~', ' '),
@@ -46,7 +52,7 @@ function cluster(...given: readonly Given[]): BrokerService[] {
 }
 
 const broker = (given: Given): BrokerService => cluster(given)[0]!
-const warningsOf = ({ notes }: Service): string =>
+const warningsOf = ({ notes }: ImageService): string =>
   notes.flatMap(({ level, text }) => (level === 'warning' ? text : [])).join('\n')
 const loginOf = ({ properties }: BrokerService, prefix: string): object =>
   Object.fromEntries(
@@ -77,7 +83,7 @@ const redpanda = (flags: string, more: Given = {}): Given => ({
   ...more,
 })
 
-it.each<[Service['kind'], Given]>([
+it.each<[ImageService['kind'], Given]>([
   ['broker', { image: 'apache/kafka-native@sha256:ab' }],
   ['broker', { image: 'mirror.example:5000/confluentinc/cp-server:7.5.0', env: ZK }],
   ['broker', { image: 'quay.io/debezium/kafka:3.3', command: ['start'] }],

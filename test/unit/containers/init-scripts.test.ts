@@ -1,6 +1,6 @@
 // Runs the scripts of a project in the real shell. Its programs and servers only log their calls.
 import { describe, expect, it } from 'vitest'
-import type { Change, Program } from '../../../containers/model/program.ts'
+import type { ClusterChange, ContainerProgram } from '../../../containers/model/program.ts'
 import { startInOrder } from '../../../containers/init/start-order.ts'
 import { plan } from '../../support/compose/offline-plan.ts'
 import {
@@ -40,7 +40,7 @@ async function run(services: object, { broker, files, dataDir, failing }: RunOpt
   const lines: string[] = []
 
   const program =
-    (change: Change): Program =>
+    (change: ClusterChange): ContainerProgram =>
     async ({ args, resolve, signal }) => {
       const name = args.at(-1) ?? ''
       resolve({ host: 'kafka', port: name === 'bad' ? 1 : 19_092 })

@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest'
 import { OLDEST_RELEASE_SETTING, RELEASE_SETTING } from '../../../broker/index.ts'
 import { describePlan } from '../../../cli/compose/plan-output.ts'
 import { findTarget } from '../../../containers/init/targets.ts'
-import { addressesOf, type Plan } from '../../../containers/servers/plan.ts'
+import { addressesOf, type ProjectPlan } from '../../../containers/servers/plan.ts'
 import { findRoute } from '../../../containers/network/routes.ts'
 import { plan } from '../../support/compose/offline-plan.ts'
 import { KEY_STORE, kraftService, scriptService } from '../../support/compose/project-folder.ts'
 
-const notesOf = ({ servers, skipped }: Plan) =>
+const notesOf = ({ servers, skipped }: ProjectPlan) =>
   [...servers, ...skipped].flatMap(({ notes }) => notes.map(({ text }) => text)).join('\n')
 const kafka = kraftService(9092)
 const advertising = (address: string, environment = {}) => ({
@@ -351,7 +351,7 @@ describe('releases', () => {
     image,
     environment: { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', ...environment },
   })
-  const valuesOf = ({ clusters }: Plan, name: string) =>
+  const valuesOf = ({ clusters }: ProjectPlan, name: string) =>
     clusters.flatMap(({ nodes }) => nodes.map(({ properties }) => properties[name]))
 
   it.each(['confluentinc/cp-kafka:6.2.1', 'bitnami/kafka:2', 'redpandadata/redpanda'])(

@@ -1,7 +1,7 @@
 import { crc32, inflateSync, zstdDecompressSync } from 'node:zlib'
 import { ConnectError } from '../../../../connect/api/index.ts'
 import type { Charsets } from '../charsets.ts'
-import type { Statement } from '../ddl/statements.ts'
+import type { DdlStatement } from '../ddl/statements.ts'
 import { Cursor } from './cursor.ts'
 import { uuidTextOf } from './packed-values.ts'
 
@@ -107,7 +107,7 @@ export function isQuery({ type }: BinlogEvent): boolean {
 export function readQuery(
   { type, body }: BinlogEvent,
   { charsets, isMariadb }: { readonly charsets: Charsets; readonly isMariadb: boolean },
-): Statement & { readonly threadId: number } {
+): DdlStatement & { readonly threadId: number } {
   const cursor = new Cursor(body)
   const threadId = cursor.uint(4)
   cursor.skip(4)

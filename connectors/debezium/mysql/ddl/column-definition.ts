@@ -1,5 +1,5 @@
 import type { Column, Literal } from '../catalog.ts'
-import { COLUMN_TYPES, type ColumnType } from '../column-types.ts'
+import { COLUMN_TYPES, type MysqlColumnType } from '../column-types.ts'
 import type { Tokens } from './tokens.ts'
 
 type Draft = { -readonly [Name in keyof Column]: Column[Name] }
@@ -21,11 +21,11 @@ interface QuotedText {
 /** Longer spellings come first, because `LONG` is a prefix of `LONG VARBINARY`. */
 const SPELLINGS = Object.entries(COLUMN_TYPES)
   .flatMap(([type, { names }]) =>
-    names.split(',').map((name) => ({ name, type: type as ColumnType })),
+    names.split(',').map((name) => ({ name, type: type as MysqlColumnType })),
   )
   .filter(({ name }) => name !== '')
   .toSorted((a, b) => b.name.length - a.name.length)
-const BINARY_TYPES: Partial<Record<ColumnType, ColumnType>> = {
+const BINARY_TYPES: Partial<Record<MysqlColumnType, MysqlColumnType>> = {
   char: 'binary',
   varchar: 'varbinary',
   text: 'blob',

@@ -8,7 +8,7 @@ import { readCharset } from './column-definition.ts'
 import { TableEditor } from './table-editor.ts'
 import { DdlError, Tokens, type SqlMode } from './tokens.ts'
 
-export interface Statement {
+export interface DdlStatement {
   readonly sql: string
   /** The session's default database. */
   readonly database: string
@@ -63,12 +63,12 @@ const SEQUENCE_COLUMNS = `(next_not_cached_value BIGINT(21) NOT NULL,
  * cannot be determined, the table is removed from the catalog, so that no row is decoded with a
  * stale definition. Throws `DdlError` only if the table's name cannot be read.
  */
-export function applyStatement(catalog: Catalog, statement: Statement): readonly SchemaChange[] {
+export function applyStatement(catalog: Catalog, statement: DdlStatement): readonly SchemaChange[] {
   return new StatementReader(catalog, statement).read()
 }
 
 /** Whether a session logged a change of rows as a statement. */
-export function isDml({ sql, mode }: Statement): boolean {
+export function isDml({ sql, mode }: DdlStatement): boolean {
   return new Tokens(sql, mode).isAt('INSERT', 'UPDATE', 'DELETE', 'REPLACE')
 }
 
@@ -78,10 +78,10 @@ export function quoteTableName({ database, name }: TableName): string {
 
 class StatementReader {
   readonly #catalog: Catalog
-  readonly #statement: Statement
+  readonly #statement: DdlStatement
   readonly #tokens: Tokens
 
-  constructor(catalog: Catalog, statement: Statement) {
+  constructor(catalog: Catalog, statement: DdlStatement) {
     this.#catalog = catalog
     this.#statement = statement
     this.#tokens = new Tokens(statement.sql, statement.mode)

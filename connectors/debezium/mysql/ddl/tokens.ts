@@ -15,7 +15,7 @@ export const DEFAULT_SQL_MODE: SqlMode = {
   realAsFloat: false,
 }
 
-export interface Token {
+export interface DdlToken {
   /** A `word` is a keyword or an unquoted identifier, and a `name` is a quoted identifier. */
   readonly kind: 'word' | 'name' | 'string' | 'number' | 'hex' | 'bits' | 'symbol' | 'end'
   /** Without quotes and escapes. */
@@ -54,7 +54,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 export class Tokens {
   readonly sql: string
   readonly mode: SqlMode
-  #current: Token
+  #current: DdlToken
 
   constructor(sql: string, mode: SqlMode) {
     this.sql = sql
@@ -62,7 +62,7 @@ export class Tokens {
     this.#current = this.#scan(0)
   }
 
-  get current(): Token {
+  get current(): DdlToken {
     return this.#current
   }
 
@@ -71,7 +71,7 @@ export class Tokens {
     return this.#current.kind === 'end' || this.isAt(',', ')', ';')
   }
 
-  next(): Token {
+  next(): DdlToken {
     const token = this.#current
     if (token.kind === 'end') throw new DdlError('The statement ends unexpectedly')
     this.#current = this.#scan(token.end)
@@ -134,7 +134,7 @@ export class Tokens {
     return new DdlError(`Expected ${expected} at character ${this.#current.start + 1}`)
   }
 
-  #scan(from: number): Token {
+  #scan(from: number): DdlToken {
     const { sql } = this
     let start = from
     const ignored = this.mode.isMariadb ? IGNORED_IN_MARIADB : IGNORED
@@ -151,7 +151,7 @@ export class Tokens {
     return { kind: 'symbol', text: first, start, end: start + 1 }
   }
 
-  #scanQuoted(quote: string, start: number): Token {
+  #scanQuoted(quote: string, start: number): DdlToken {
     const { sql, mode } = this
     const kind = quote === '`' || (quote === '"' && mode.ansiQuotes) ? 'name' : 'string'
     const hasEscapes = kind === 'string' && !mode.noBackslashEscapes

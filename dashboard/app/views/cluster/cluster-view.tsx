@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { PartitionState } from '../../../model/frame.ts'
+import type { FramePartition } from '../../../model/frame.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Checkbox, TextField } from '../../components/fields.tsx'
 import { usePage } from '../../components/pager.tsx'
@@ -81,7 +81,7 @@ export function ClusterView(): JSX.Element {
 }
 
 /** Recent truncations come first, then recent elections, then unhealthy partitions. */
-function rankOf(partition: PartitionState): number {
+function rankOf(partition: FramePartition): number {
   if (partition.replicas.some(({ truncation }) => truncation !== undefined)) return 0
   // Leader epoch 0 belongs to the first leader of a new partition.
   const isElected = partition.election !== undefined && partition.leaderEpoch > 0
@@ -91,7 +91,7 @@ function rankOf(partition: PartitionState): number {
 interface PartitionsProps {
   /** Limits the list to one topic or partition, even an internal one. */
   readonly topic: string | null
-  readonly inScope: readonly PartitionState[]
+  readonly inScope: readonly FramePartition[]
   readonly showsInternal: boolean
   readonly onShowInternal: (isOn: boolean) => void
 }

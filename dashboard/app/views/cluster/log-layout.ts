@@ -14,7 +14,7 @@ export interface Axis {
 }
 
 /** A run of offsets with the same leader epoch and state. */
-export interface Run extends Axis {
+export interface OffsetRun extends Axis {
   /** `open` is below the high watermark, but at or after an open transaction. */
   readonly state: 'stable' | 'open' | 'uncommitted'
   /** Null if the epoch is older than those that the broker reported. */
@@ -33,7 +33,7 @@ export function axisOf(replicas: readonly ReplicaState[]): Axis {
   return { from, to: Math.max(end, from + MIN_SPAN) }
 }
 
-export function runsOf(log: LogState, axis: Axis): readonly Run[] {
+export function runsOf(log: LogState, axis: Axis): readonly OffsetRun[] {
   const [first, end] = [Math.max(log.start, axis.from), log.end]
   if (first >= end) return []
   const inner = [log.lastStable, log.highWatermark, ...log.epochs.map(([, start]) => start)]
@@ -49,7 +49,9 @@ export function runsOf(log: LogState, axis: Axis): readonly Run[] {
 }
 
 /** Joins neighbouring runs of the same known epoch. */
-export function epochsOf(runs: readonly Run[]): readonly (Axis & { readonly epoch: number })[] {
+export function epochsOf(
+  runs: readonly OffsetRun[],
+): readonly (Axis & { readonly epoch: number })[] {
   return [...Map.groupBy(runs, ({ epoch }) => epoch)].flatMap(([epoch, all]) =>
     epoch === null ? [] : [{ epoch, from: all[0]?.from ?? 0, to: all.at(-1)?.to ?? 0 }],
   )
@@ -62,7 +64,7 @@ export function ticksOf({ from, to }: Axis): readonly number[] {
   return offsets.filter((offset) => offset % step === 0)
 }
 
-function stateAt({ lastStable, highWatermark }: LogState, offset: number): Run['state'] {
+function stateAt({ lastStable, highWatermark }: LogState, offset: number): OffsetRun['state'] {
   if (offset >= highWatermark) return 'uncommitted'
   return offset >= lastStable ? 'open' : 'stable'
 }

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { NodeState, PartitionState } from '../../../model/frame.ts'
+import type { NodeState, FramePartition } from '../../../model/frame.ts'
 import { hasExited } from '../../../model/process-state.ts'
 import { ProcessButtons } from '../../components/action-button.tsx'
 import { Badge, StateBadge } from '../../components/badge.tsx'
@@ -8,7 +8,7 @@ import { formatCount, formatNumber } from '../../format.ts'
 interface NodeCardProps {
   readonly node: NodeState
   /** The partitions that the view lists. */
-  readonly partitions: readonly PartitionState[]
+  readonly partitions: readonly FramePartition[]
   readonly showsQuorum: boolean
 }
 

@@ -1,20 +1,20 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { PartitionState, ReplicaState } from '../../../model/frame.ts'
+import type { FramePartition, ReplicaState } from '../../../model/frame.ts'
 import { Badge } from '../../components/badge.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { formatList, formatNumber } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { healthOf } from '../partition-totals.ts'
 import { describeCell } from './describe-cell.ts'
 import { axisOf, type Axis } from './log-layout.ts'
-import { ReplicaLog, Ruler, type Commit } from './replica-log.tsx'
+import { ReplicaLog, Ruler, type CommitMarker } from './replica-log.tsx'
 
 const LISTED_RECORDS = 4
 const LISTED_GROUPS = 4
 
 interface PartitionCardProps {
-  readonly partition: PartitionState
+  readonly partition: FramePartition
 }
 
 export function PartitionCard({ partition }: PartitionCardProps): JSX.Element {
@@ -109,7 +109,7 @@ function Records({ partition: { id, replicas } }: PartitionCardProps): JSX.Eleme
           empty="There are no records."
           columns={[
             { title: 'Offset', kind: 'number', cell: formatNumber },
-            ...replicas.map(({ broker }, index): Column<number> => ({
+            ...replicas.map(({ broker }, index): DataTableColumn<number> => ({
               title: `Broker ${broker}`,
               kind: 'text',
               cell: (offset) => {
@@ -134,9 +134,9 @@ function Abbreviation({ short, long }: Readonly<Record<'short' | 'long', string>
 
 interface ReplicaRowProps {
   readonly replica: ReplicaState
-  readonly partition: PartitionState
+  readonly partition: FramePartition
   readonly axis: Axis
-  readonly commits: readonly Commit[]
+  readonly commits: readonly CommitMarker[]
 }
 
 function ReplicaRow({ replica, partition, axis, commits }: ReplicaRowProps): JSX.Element {
@@ -158,7 +158,7 @@ function ReplicaRow({ replica, partition, axis, commits }: ReplicaRowProps): JSX
 /** The controller decides the role, so a failed leader keeps it until it is fenced. */
 function roleBadge(
   { broker, down, log }: ReplicaState,
-  { leader, isr }: PartitionState,
+  { leader, isr }: FramePartition,
 ): JSX.Element {
   if (down !== undefined)
     return <Badge tone="bad">{broker === leader ? `${down} leader` : down}</Badge>

@@ -3,13 +3,13 @@ import type { LogCell, LogState, ReplicaState } from '../../../model/frame.ts'
 import { formatNumber } from '../../format.ts'
 import { keyColour } from '../flow/key-colour.ts'
 import { describeCell } from './describe-cell.ts'
-import { epochsOf, runsOf, ticksOf, type Axis, type Run } from './log-layout.ts'
+import { epochsOf, runsOf, ticksOf, type Axis, type OffsetRun } from './log-layout.ts'
 
 /** A longer axis is drawn as bars instead of one cell per offset. */
 const MAX_CELLS = 24
 
 /** A group's committed offset, or a share group's start offset. */
-export interface Commit {
+export interface CommitMarker {
   readonly group: string
   readonly offset: number
 }
@@ -17,7 +17,7 @@ export interface Commit {
 interface ReplicaLogProps {
   readonly replica: ReplicaState
   readonly axis: Axis
-  readonly commits: readonly Commit[]
+  readonly commits: readonly CommitMarker[]
 }
 
 type Place = Readonly<Record<'left' | 'width', string>>
@@ -84,7 +84,7 @@ export function ReplicaLog({ replica, axis, commits }: ReplicaLogProps): JSX.Ele
 }
 
 interface CellProps {
-  readonly run: Run
+  readonly run: OffsetRun
   /** Null for a bar of several offsets. */
   readonly log: LogState | null
   readonly place: Place
@@ -118,7 +118,7 @@ function linesOf({ key, value, marker, isUnread }: LogCell): readonly string[] {
   return [...(key === null ? [] : [key]), value ?? '∅']
 }
 
-function cellsOf(run: Run): readonly Run[] {
+function cellsOf(run: OffsetRun): readonly OffsetRun[] {
   return Array.from({ length: run.to - run.from }, (_, index) => ({
     ...run,
     from: run.from + index,

@@ -1,7 +1,7 @@
-import type { NodeState, PartitionState, ReplicaState } from '../../../model/frame.ts'
+import type { NodeState, FramePartition, ReplicaState } from '../../../model/frame.ts'
 import { longestText } from './cell-text.ts'
 import { CHARACTER, clamp, sum, type Rect } from './geometry.ts'
-import { replicasOf, rowsOf, type Row, type RowOptions } from './row-layout.ts'
+import { replicasOf, rowsOf, type ReplicaRowLayout, type RowOptions } from './row-layout.ts'
 
 const PADDING = 0.3
 /** The room for a broker's name and controls if they are beside its logs. */
@@ -40,7 +40,7 @@ export interface NodeBox {
   readonly rows: readonly RowBox[]
 }
 
-export interface RowBox extends Row {
+export interface RowBox extends ReplicaRowLayout {
   readonly rect: Rect
   /** The part of `rect` that has the log's cells. */
   readonly cells: Rect
@@ -65,7 +65,7 @@ export interface BrokerInput extends Pick<
 > {
   /** The brokers that have a replica in the picture. */
   readonly brokers: readonly NodeState[]
-  readonly partitions: readonly PartitionState[]
+  readonly partitions: readonly FramePartition[]
   /** Whether all pages have the same topic. */
   readonly hasOneTopic: boolean
   readonly hasControls: boolean

@@ -1,5 +1,5 @@
 import type { GroupState } from '../../../model/frame.ts'
-import type { Endpoint } from '../../../../failures/history/traffic.ts'
+import type { MessageEndpoint } from '../../../../failures/history/traffic.ts'
 import { longestText } from './cell-text.ts'
 import { bottomOf, CHARACTER, clamp, countLines, sum, type Rect } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'
@@ -61,7 +61,7 @@ export interface TeamBox {
 }
 
 /** The widest button of each client that has any. */
-export type ClientButtons = ReadonlyMap<Endpoint | null, keyof typeof CONTROLS_WIDTHS>
+export type ClientButtons = ReadonlyMap<MessageEndpoint | null, keyof typeof CONTROLS_WIDTHS>
 
 export interface ClientOptions {
   /** Whether the clients form rows instead of one column. */

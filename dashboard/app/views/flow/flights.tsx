@@ -6,7 +6,7 @@ import { useDashboard } from '../../state/context.ts'
 import { FlightSchedule, MAX_FLIGHTS, type Flight } from './flight-schedule.ts'
 import { formatPath, pointAt, type Size } from './geometry.ts'
 import type { Layout } from './layout.ts'
-import { routesOf, spotOf, type Route } from './routes.ts'
+import { routesOf, spotOf, type MessagePath } from './routes.ts'
 import { Token } from './token.tsx'
 
 /** The share of its path after which a blocked or lost message stops. */
@@ -90,7 +90,7 @@ interface TrailsProps {
   readonly size: Size
   readonly tokens: readonly {
     readonly key: string
-    readonly route: Route
+    readonly route: MessagePath
     readonly isMarked: boolean
   }[]
 }
@@ -130,8 +130,8 @@ function isIntroduced(
     : partitions.some(({ count }) => count > 0)
 }
 
-function cachedRoutes(layout: Layout): (message: MessageState) => readonly Route[] {
-  const cache = new WeakMap<MessageState, readonly Route[]>()
+function cachedRoutes(layout: Layout): (message: MessageState) => readonly MessagePath[] {
+  const cache = new WeakMap<MessageState, readonly MessagePath[]>()
   return (message) => {
     const routes = cache.get(message) ?? routesOf(message, layout)
     cache.set(message, routes)

@@ -12,11 +12,11 @@ import { Glossary } from './legend.tsx'
 import { MessageList, RecentMessages } from './message-list.tsx'
 import type { PartitionPage } from './partition-page.ts'
 import { SubjectSelect } from './subject-select.tsx'
-import type { Subject } from './subject.ts'
+import type { PictureSubject } from './subject.ts'
 import type { Term } from './terms.ts'
 
 interface FlowBarProps {
-  readonly subject: Subject
+  readonly subject: PictureSubject
   readonly layout: Layout | null
   readonly terms: readonly Term[]
   readonly showsRoutine: boolean

@@ -18,7 +18,7 @@ import {
 import { layOut, type Layout } from './layout.ts'
 import { Legend } from './legend.tsx'
 import { Picture } from './picture.tsx'
-import { parseSubject, type Subject } from './subject.ts'
+import { parseSubject, type PictureSubject } from './subject.ts'
 import { TERMS, termsIn, type Term } from './terms.ts'
 
 /** The URL's `id` selects the subject; see `parseSubject`. */
@@ -133,7 +133,7 @@ function useTerms(layout: Layout | null, { cuts }: Frame, subject: string | null
 }
 
 interface EmptyProps {
-  readonly subject: Subject
+  readonly subject: PictureSubject
   readonly frame: Frame
 }
 

@@ -1,5 +1,5 @@
 import { isTaught, type Taught } from '../../../model/concepts.ts'
-import type { Frame, GroupState, NodeState, PartitionState } from '../../../model/frame.ts'
+import type { Frame, GroupState, NodeState, FramePartition } from '../../../model/frame.ts'
 import { formatCount, formatNumber } from '../../format.ts'
 import {
   arrangeAcross,
@@ -13,7 +13,7 @@ import { clamp, sum, type Size } from './geometry.ts'
 import { participantsOf } from './participants.ts'
 import { pageOf, type PartitionPage } from './partition-page.ts'
 import { MAX_LANES, replicasOf } from './row-layout.ts'
-import { partitionsIn, topicsOf, type Subject } from './subject.ts'
+import { partitionsIn, topicsOf, type PictureSubject } from './subject.ts'
 
 /** A narrower picture has no room for clients beside the brokers. */
 const MIN_WIDTH_ACROSS = 52
@@ -30,7 +30,7 @@ export interface Layout extends Arrangement {
 }
 
 export interface LayoutOptions {
-  readonly subject: Subject
+  readonly subject: PictureSubject
   readonly size: Size
   readonly taught?: Taught
   /** The page of partitions that the viewer has chosen. */
@@ -101,7 +101,7 @@ export function layOut(frame: Frame, options: LayoutOptions): Layout {
 
 /** A page has at least the partitions of the lessons and the sandbox, even if it must scroll. */
 function pageSizeOf(
-  all: readonly PartitionState[],
+  all: readonly FramePartition[],
   showsFollowers: boolean,
   { width, height }: Size,
 ): number {
@@ -116,7 +116,7 @@ function pageSizeOf(
 /** In the order of their first partitions, so that unreplicated partitions appear in order. */
 function brokersOf(
   { nodes }: Frame,
-  partitions: readonly PartitionState[],
+  partitions: readonly FramePartition[],
   showsFollowers: boolean,
 ): readonly NodeState[] {
   const ids = partitions.flatMap((each) =>

@@ -1,4 +1,4 @@
-import type { CutState, Endpoint } from '../../../../failures/history/traffic.ts'
+import type { CutState, MessageEndpoint } from '../../../../failures/history/traffic.ts'
 import { isVoter } from './arrangements.ts'
 import type { NodeBox } from './broker-layout.ts'
 import { distance, nearestIn, pointAt, type Path, type Point } from './geometry.ts'
@@ -13,33 +13,37 @@ const HANDLE_SHARES = [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2, 0.9, 0.1]
 /** On lines that begin together, only the far end tells them apart. */
 const FAR_SHARES = [0.93, 0.88, 0.8, 0.7, 0.6, 0.5]
 
-export interface Link {
+export interface PictureLink {
   readonly key: string
   readonly kind: 'produce' | 'consume' | 'peer' | 'control'
   /** Null for a worker whose traffic has no single client. */
-  readonly from: Endpoint | null
+  readonly from: MessageEndpoint | null
   readonly to: number
   readonly path: Path
   readonly isCut: boolean
 }
 
 /** The place of the button that cuts or heals a link, or of the mark on a cut link. */
-export interface Handle extends Point, Pick<Link, 'to' | 'path' | 'isCut'> {
-  readonly from: Endpoint
+export interface Handle extends Point, Pick<PictureLink, 'to' | 'path' | 'isCut'> {
+  readonly from: MessageEndpoint
 }
 
-export function isCut(cuts: readonly CutState[], a: Endpoint | null, b: Endpoint): boolean {
+export function isCut(
+  cuts: readonly CutState[],
+  a: MessageEndpoint | null,
+  b: MessageEndpoint,
+): boolean {
   return cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a))
 }
 
 /** The links that are in use or cut. The cut ones come last, so that they are drawn on top. */
-export function linksOf(layout: Layout, cuts: readonly CutState[]): readonly Link[] {
+export function linksOf(layout: Layout, cuts: readonly CutState[]): readonly PictureLink[] {
   return [...clientLinks(layout, cuts), ...nodeLinks(layout, cuts)].sort(
     (a, b) => Number(a.isCut) - Number(b.isCut),
   )
 }
 
-function clientLinks(layout: Layout, cuts: readonly CutState[]): readonly Link[] {
+function clientLinks(layout: Layout, cuts: readonly CutState[]): readonly PictureLink[] {
   return clientsOf(layout).flatMap((client) => {
     const { key, client: from, process, topics, partitions } = client.participant
     const kind = layout.producers.includes(client) ? 'produce' : 'consume'
@@ -65,7 +69,7 @@ function clientLinks(layout: Layout, cuts: readonly CutState[]): readonly Link[]
   })
 }
 
-function nodeLinks(layout: Layout, cuts: readonly CutState[]): readonly Link[] {
+function nodeLinks(layout: Layout, cuts: readonly CutState[]): readonly PictureLink[] {
   return layout.nodes.flatMap((a, index) =>
     layout.nodes.slice(index + 1).flatMap((b) => {
       const from = a.node.id
@@ -100,7 +104,7 @@ function areLinked(a: NodeBox, b: NodeBox, { kind, nodes }: Layout): boolean {
 }
 
 /** At most one for each pair of machines. A machine's menu also has the links that get none. */
-export function handlesOf(links: readonly Link[], layout: Layout): readonly Handle[] {
+export function handlesOf(links: readonly PictureLink[], layout: Layout): readonly Handle[] {
   const cells = layout.nodes.flatMap(({ rows }) => rows.map(({ rect }) => rect))
   const boxes = [...clientsOf(layout), ...layout.nodes.filter(({ rows }) => rows.length === 0)]
   const obstacles = [...cells, ...boxes.map(({ rect }) => rect)]

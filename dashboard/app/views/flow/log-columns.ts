@@ -1,10 +1,10 @@
-import type { LogCell, LogState, PartitionState } from '../../../model/frame.ts'
+import type { LogCell, LogState, FramePartition } from '../../../model/frame.ts'
 
 /** A shorter run of removed offsets keeps one column per offset. */
 const MIN_COLLAPSED = 3
 
 /** One offset, or several that share a column. `to` is exclusive. */
-export interface Column {
+export interface OffsetColumn {
   readonly from: number
   readonly to: number
 }
@@ -24,10 +24,10 @@ export type Slot =
  * The `pinned` offsets are the first to get columns of their own.
  */
 export function columnsOf(
-  partition: PartitionState,
+  partition: FramePartition,
   count: number,
   pinned: readonly number[] = [],
-): readonly Column[] {
+): readonly OffsetColumn[] {
   const { leader, replicas } = partition
   const ends = replicas.map(({ log, truncation }) => Math.max(log?.end ?? 0, truncation?.from ?? 0))
   const end = Math.max(0, ...ends)
@@ -40,7 +40,7 @@ export function columnsOf(
   const stride = Math.ceil(count / 4)
   const newest = columnsBefore(partition, Math.ceil(end / stride) * stride, count)
   const leaderEnd = replicas.find(({ broker }) => broker === leader)?.log?.end ?? end
-  const isInSight = ([first]: readonly Column[]): boolean =>
+  const isInSight = ([first]: readonly OffsetColumn[]): boolean =>
     Math.min(stop, leaderEnd, ...pinned.map((offset) => offset + 1)) > (first?.from ?? 0)
   if (pinned.length === 0 && isInSight(newest)) return newest
   const exact = columnsBefore(partition, end, count)
@@ -57,8 +57,8 @@ export function columnsOf(
 }
 
 /** Columns for as many of the offsets as fit, with one column for each stretch between them. */
-function excerptsOf(offsets: readonly number[], count: number): readonly Column[] {
-  const columnsFor = (chosen: readonly number[]): readonly Column[] => {
+function excerptsOf(offsets: readonly number[], count: number): readonly OffsetColumn[] {
+  const columnsFor = (chosen: readonly number[]): readonly OffsetColumn[] => {
     const bounds = [...new Set(chosen.flatMap((each) => [each, each + 1]))].sort((a, b) => a - b)
     return bounds.slice(1).map((to, index) => ({ from: bounds[index] ?? 0, to }))
   }
@@ -70,7 +70,7 @@ function excerptsOf(offsets: readonly number[], count: number): readonly Column[
 }
 
 /** The offsets at which replicas stopped following the leader, or were truncated to. */
-function stopsOf({ leader, leaderEpoch, isr, replicas }: PartitionState): readonly number[] {
+function stopsOf({ leader, leaderEpoch, isr, replicas }: FramePartition): readonly number[] {
   return replicas.flatMap(({ broker, down, log, truncation }) => {
     if (truncation !== undefined) return truncation.to
     if (log === null || broker === leader) return []
@@ -81,16 +81,20 @@ function stopsOf({ leader, leaderEpoch, isr, replicas }: PartitionState): readon
   })
 }
 
-function singles(from: number, count: number): readonly Column[] {
+function singles(from: number, count: number): readonly OffsetColumn[] {
   return Array.from({ length: count }, (_, index) => ({ from: from + index, to: from + index + 1 }))
 }
 
 /** The last columns before `end`. Offsets that every replica has removed share a column. */
-function columnsBefore(partition: PartitionState, end: number, count: number): readonly Column[] {
+function columnsBefore(
+  partition: FramePartition,
+  end: number,
+  count: number,
+): readonly OffsetColumn[] {
   const logs = partition.replicas.flatMap(({ log }) => log ?? [])
   const truncations = partition.replicas.flatMap(({ truncation }) => truncation ?? [])
   const logEnd = Math.max(...logs.map((log) => log.end))
-  const columns: Column[] = []
+  const columns: OffsetColumn[] = []
   for (let to = end; to > 0 && columns.length < count;) {
     const kept = Math.max(
       ...logs.map((log) => keptEndBefore(log, to)),
@@ -111,7 +115,7 @@ function keptEndBefore({ start, end, tail }: LogState, to: number): number {
   return cell === undefined ? Math.max(start, tail.from) : cell.offset + 1
 }
 
-export function slotOf({ start, end, tail }: LogState, { from, to }: Column): Slot {
+export function slotOf({ start, end, tail }: LogState, { from, to }: OffsetColumn): Slot {
   if (to <= start) return { kind: 'deleted' }
   if (from >= end) return { kind: 'free' }
   const isSingle = to - from === 1
@@ -122,7 +126,7 @@ export function slotOf({ start, end, tail }: LogState, { from, to }: Column): Sl
 }
 
 /** The boundary before an offset, in columns from the left. It is negative if it is out of sight. */
-export function positionOf(columns: readonly Column[], offset: number): number {
+export function positionOf(columns: readonly OffsetColumn[], offset: number): number {
   const index = columns.findIndex(({ to }) => offset < to)
   const column = columns[index]
   if (column === undefined) return columns.length

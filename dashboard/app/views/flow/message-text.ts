@@ -1,6 +1,6 @@
 import type { Frame } from '../../../model/frame.ts'
 import type {
-  Endpoint,
+  MessageEndpoint,
   MessagePartition,
   MessageState,
 } from '../../../../failures/history/traffic.ts'
@@ -14,7 +14,7 @@ const STATUS = {
   lost: ' (lost)',
 } as const
 
-export function nameOf(endpoint: Endpoint, nodes: Frame['nodes']): string {
+export function nameOf(endpoint: MessageEndpoint, nodes: Frame['nodes']): string {
   if (typeof endpoint === 'string') return endpoint
   const isController = nodes.some(({ id, isBroker }) => id === endpoint && !isBroker)
   return `${isController ? 'controller' : 'broker'} ${endpoint}`

@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { isTaught } from '../../../model/concepts.ts'
 import type { NodeState } from '../../../model/frame.ts'
-import type { CutState, Endpoint } from '../../../../failures/history/traffic.ts'
+import type { CutState, MessageEndpoint } from '../../../../failures/history/traffic.ts'
 import { formatList } from '../../format.ts'
 import { TargetControls } from './actions/target-controls.tsx'
 import { isVoter } from './arrangements.ts'
@@ -99,7 +99,7 @@ function describeCuts(
 ): readonly string[] {
   const targets = cuts.flatMap(({ from, to }) => (from === id ? [to] : []))
   const sources = cuts.flatMap(({ from, to }) => (to === id ? [from] : []))
-  const peers = new Set<Endpoint>([...targets, ...sources])
+  const peers = new Set<MessageEndpoint>([...targets, ...sources])
   if (peers.size === 0) return []
   const others = nodes.filter((node) => node.id !== id)
   const isIsolated = others.length > 1 && others.every((node) => peers.has(node.id))

@@ -7,7 +7,7 @@ import type {
   WorkerState,
 } from '../../../model/frame.ts'
 import type { ClientRecords, ClientState } from '../../../../failures/history/traffic.ts'
-import { topicOf, topicsOf, type Subject } from './subject.ts'
+import { topicOf, topicsOf, type PictureSubject } from './subject.ts'
 
 /** A worker names the producer of a source task with this and the task's ID. */
 const TASK_PRODUCER = 'connector-producer-'
@@ -46,7 +46,7 @@ export interface Participants {
 /** The clients that use `topics`. */
 export function participantsOf(
   frame: Frame,
-  subject: Subject,
+  subject: PictureSubject,
   topics: ReadonlySet<string>,
   taught: Taught,
 ): Participants {

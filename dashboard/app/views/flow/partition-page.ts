@@ -1,10 +1,10 @@
-import type { PartitionState } from '../../../model/frame.ts'
+import type { FramePartition } from '../../../model/frame.ts'
 import type { IncidentState } from '../../../model/incident.ts'
 import { healthOf } from '../partition-totals.ts'
 
 /** Consecutive partitions of the subject. */
 export interface PartitionPage {
-  readonly partitions: readonly PartitionState[]
+  readonly partitions: readonly FramePartition[]
   readonly index: number
   readonly size: number
   /** The number of partitions on all pages. */
@@ -13,7 +13,7 @@ export interface PartitionPage {
 
 /** Until the viewer chooses a page, it is the first one with the most eventful partition. */
 export function pageOf(
-  all: readonly PartitionState[],
+  all: readonly FramePartition[],
   size: number,
   chosen: number | undefined,
   incidents: readonly IncidentState[],
@@ -33,14 +33,14 @@ export function pageOf(
 }
 
 function findMostEventful(
-  all: readonly PartitionState[],
+  all: readonly FramePartition[],
   incidents: readonly IncidentState[],
 ): number {
   const ranks = all.map((partition) => rankOf(partition, incidents))
   return ranks.indexOf(ranks.reduce((best, rank) => Math.max(best, rank), 0))
 }
 
-function rankOf(partition: PartitionState, incidents: readonly IncidentState[]): number {
+function rankOf(partition: FramePartition, incidents: readonly IncidentState[]): number {
   const { id, leader, leaderEpoch, election, replicas, stall } = partition
   const health = healthOf(partition)
   const hasRecords = replicas.some(({ log }) => (log?.end ?? 0) > 0)

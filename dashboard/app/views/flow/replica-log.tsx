@@ -5,7 +5,7 @@ import type { RowBox } from './broker-layout.ts'
 import { describeCell, describeRecord } from './cell-text.ts'
 import { rem } from './geometry.ts'
 import { markOf } from './incident-marks.ts'
-import { positionOf, slotOf, type Column } from './log-columns.ts'
+import { positionOf, slotOf, type OffsetColumn } from './log-columns.ts'
 import { Cell } from './record-cell.tsx'
 
 const SLOTS = {
@@ -76,7 +76,7 @@ export function Log({ row, taught }: RowProps): JSX.Element {
   )
 }
 
-function cellOf({ row, taught }: RowProps, log: LogState, column: Column): JSX.Element {
+function cellOf({ row, taught }: RowProps, log: LogState, column: OffsetColumn): JSX.Element {
   const slot = slotOf(log, column)
   const { from } = column
   const { characters, hasTwoLines } = row.style
@@ -113,7 +113,7 @@ function epochAt({ row, taught }: RowProps, offset: number): number | undefined 
 }
 
 /** Null if the log does not reach the column. */
-export function describeSlot({ row, taught }: RowProps, column: Column): string | null {
+export function describeSlot({ row, taught }: RowProps, column: OffsetColumn): string | null {
   const { log } = row.replica
   if (log === null) return null
 

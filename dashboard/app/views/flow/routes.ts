@@ -1,5 +1,5 @@
 import type {
-  Endpoint,
+  MessageEndpoint,
   MessagePartition,
   MessageState,
 } from '../../../../failures/history/traffic.ts'
@@ -21,7 +21,7 @@ const REPLICA_APIS = new Set([
 ])
 
 /** The way of a message, or of the part of it that concerns one partition. */
-export interface Route {
+export interface MessagePath {
   readonly path: Path
   readonly partition: MessagePartition | null
 }
@@ -53,7 +53,7 @@ export function spotOf(point: Point, { gutters }: Layout): Spot {
 }
 
 /** Empty if an end of the message, or every partition that it concerns, is not in the picture. */
-export function routesOf(message: MessageState, layout: Layout): readonly Route[] {
+export function routesOf(message: MessageState, layout: Layout): readonly MessagePath[] {
   const { api, from, to, partitions, isQuorum = false } = message
   const isForReplicas = REPLICA_APIS.has(api) && !isQuorum
   if (from === to || (layout.kind === 'quorum' ? isForReplicas : isQuorum)) return []
@@ -84,7 +84,11 @@ function pathOf(message: MessageState, partition: string | undefined, layout: La
   return port === target ? path : path.toReversed()
 }
 
-function portOf(end: Endpoint, partition: string | undefined, { nodes }: Layout): Port | undefined {
+function portOf(
+  end: MessageEndpoint,
+  partition: string | undefined,
+  { nodes }: Layout,
+): Port | undefined {
   const box = nodes.find(({ node }) => node.id === end)
   return box && { box, row: box.rows.find((row) => row.partition.id === partition) }
 }

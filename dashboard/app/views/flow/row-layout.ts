@@ -1,12 +1,12 @@
 import { isTaught, type Taught } from '../../../model/concepts.ts'
-import type { GroupState, PartitionState, ReplicaState } from '../../../model/frame.ts'
+import type { GroupState, FramePartition, ReplicaState } from '../../../model/frame.ts'
 import type { IncidentState } from '../../../model/incident.ts'
 import type { RecordCell } from '../../../../failures/history/traffic.ts'
 import { healthOf } from '../partition-totals.ts'
 import { differByValue } from './cell-text.ts'
 import { CHARACTER, countLines, sum } from './geometry.ts'
 import { recordsOn } from './incident-marks.ts'
-import { columnsOf, type Column } from './log-columns.ts'
+import { columnsOf, type OffsetColumn } from './log-columns.ts'
 
 /** The sizes of a row's parts, which replica-row.css repeats. */
 const RULER = 0.85
@@ -16,16 +16,16 @@ const NOTE_PADDING = 0.8
 export const MAX_LANES = 3
 
 /** One replica, with the lines above and below its cells. */
-export interface Row {
-  readonly partition: PartitionState
+export interface ReplicaRowLayout {
+  readonly partition: FramePartition
   readonly replica: ReplicaState
   /** The same for all replicas of a partition, so that their offsets line up. */
-  readonly columns: readonly Column[]
+  readonly columns: readonly OffsetColumn[]
   readonly incidents: readonly IncidentState[]
   /** Whether a cell with room for either the key or the value shows the value. */
   readonly prefersValues: boolean
   readonly hasRuler: boolean
-  readonly facts: readonly Fact[]
+  readonly facts: readonly RowFact[]
   /** One for each group that reads the topic. */
   readonly lanes: readonly Lane[]
   readonly notes: readonly Note[]
@@ -34,7 +34,7 @@ export interface Row {
   readonly below: number
 }
 
-export interface Fact {
+export interface RowFact {
   readonly text: string
   readonly tone?: 'bad' | 'accent'
 }
@@ -69,7 +69,7 @@ export interface RowOptions {
 }
 
 export function replicasOf(
-  { replicas, leader }: PartitionState,
+  { replicas, leader }: FramePartition,
   showsFollowers: boolean,
 ): readonly ReplicaState[] {
   if (showsFollowers) return replicas
@@ -78,7 +78,10 @@ export function replicasOf(
   return leaders.length > 0 ? leaders : replicas.slice(0, 1)
 }
 
-export function rowsOf(partitions: readonly PartitionState[], options: RowOptions): readonly Row[] {
+export function rowsOf(
+  partitions: readonly FramePartition[],
+  options: RowOptions,
+): readonly ReplicaRowLayout[] {
   const firstStalled = partitions.find(({ stall }) => stall !== undefined)
   return partitions.flatMap((partition) =>
     rowsOfPartition(partition, !options.isTerse || partition === firstStalled, options),
@@ -87,10 +90,10 @@ export function rowsOf(partitions: readonly PartitionState[], options: RowOption
 
 /** The leader's row carries the lines that concern the whole partition. */
 function rowsOfPartition(
-  partition: PartitionState,
+  partition: FramePartition,
   explainsStall: boolean,
   options: RowOptions,
-): readonly Row[] {
+): readonly ReplicaRowLayout[] {
   const { taught, rulers, isTerse, width } = options
   const replicas = replicasOf(partition, options.showsFollowers)
   const [main] = replicasOf(partition, false)
@@ -148,7 +151,7 @@ function rowsOfPartition(
 function pointOut(
   incident: IncidentState,
   replica: ReplicaState,
-  columns: readonly Column[],
+  columns: readonly OffsetColumn[],
   width: number,
 ): Note {
   const drawn = recordsOn(replica, incident).filter(({ offset }) =>
@@ -170,7 +173,7 @@ function noteOf(text: string, records: readonly RecordCell[], width: number): No
   }
 }
 
-function lanesOf(partition: PartitionState, { groupsOf }: RowOptions): readonly Lane[] {
+function lanesOf(partition: FramePartition, { groupsOf }: RowOptions): readonly Lane[] {
   return groupsOf(partition.topic)
     .slice(0, MAX_LANES)
     .map(({ id, type, offsets }) => ({
@@ -180,14 +183,14 @@ function lanesOf(partition: PartitionState, { groupsOf }: RowOptions): readonly 
     }))
 }
 
-function describeTruncation({ truncation }: ReplicaState): readonly Fact[] {
+function describeTruncation({ truncation }: ReplicaState): readonly RowFact[] {
   if (truncation === undefined) return []
   return [{ text: `${truncation.from - truncation.to} truncated`, tone: 'bad' }]
 }
 
-export function factsOf(partition: PartitionState, taught: Taught): readonly Fact[] {
+export function factsOf(partition: FramePartition, taught: Taught): readonly RowFact[] {
   const { leader, leaderEpoch, isr, replicas, election, minInsyncReplicas } = partition
-  const facts: Fact[] = []
+  const facts: RowFact[] = []
 
   if (isTaught(taught, 'replica')) {
     if (leader < 0) facts.push({ text: 'no leader', tone: 'bad' })

@@ -4,12 +4,12 @@ import { isTaught } from '../../../model/concepts.ts'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo } from '../../state/location.ts'
 import { shorten } from './cell-text.ts'
-import { formatSubject, type Subject } from './subject.ts'
+import { formatSubject, type PictureSubject } from './subject.ts'
 
 /** The other topics and groups can be selected through the URL. */
 const MAX_OPTIONS = 200
 
-export function SubjectSelect({ subject }: { readonly subject: Subject }): JSX.Element {
+export function SubjectSelect({ subject }: { readonly subject: PictureSubject }): JSX.Element {
   const { frame, taught } = useDashboard()
   const { topics, groups } = frame
   const hasQuorum = subject.kind === 'quorum' || isTaught(taught, 'controller')

@@ -1,8 +1,8 @@
-import type { Frame, GroupState, PartitionState } from '../../../model/frame.ts'
+import type { Frame, GroupState, FramePartition } from '../../../model/frame.ts'
 import { isUserTopicOf } from '../partition-totals.ts'
 
 /** What the picture is about. `all` stands for the topics that are not internal. */
-export type Subject =
+export type PictureSubject =
   | { readonly kind: 'all' | 'quorum' }
   | { readonly kind: 'topic' | 'partition' | 'group'; readonly name: string }
 
@@ -10,7 +10,7 @@ export type Subject =
  * Reads the URL's `id`: `quorum`, `topic:NAME`, `partition:NAME` or `group:NAME`. A name without a
  * prefix means a topic, unless only a partition or a group has that name.
  */
-export function parseSubject(id: string | null, frame: Frame): Subject {
+export function parseSubject(id: string | null, frame: Frame): PictureSubject {
   if (id === null || id === '') return { kind: 'all' }
   if (id === 'quorum') return { kind: 'quorum' }
   for (const kind of ['topic', 'partition', 'group'] as const) {
@@ -24,12 +24,12 @@ export function parseSubject(id: string | null, frame: Frame): Subject {
 }
 
 /** The inverse of `parseSubject`. */
-export function formatSubject(subject: Subject): string {
+export function formatSubject(subject: PictureSubject): string {
   if ('name' in subject) return `${subject.kind}:${subject.name}`
   return subject.kind === 'all' ? '' : subject.kind
 }
 
-export function partitionsIn(subject: Subject, frame: Frame): readonly PartitionState[] {
+export function partitionsIn(subject: PictureSubject, frame: Frame): readonly FramePartition[] {
   const { partitions, groups } = frame
   if (subject.kind === 'quorum') return []
   if (subject.kind === 'topic') return partitions.filter(({ topic }) => topic === subject.name)

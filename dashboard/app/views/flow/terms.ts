@@ -2,7 +2,7 @@ import { isTaught, type Concept } from '../../../model/concepts.ts'
 import { isTombstone } from './cell-text.ts'
 import type { Layout } from './layout.ts'
 import { slotOf } from './log-columns.ts'
-import type { Row } from './row-layout.ts'
+import type { ReplicaRowLayout } from './row-layout.ts'
 
 export interface Term {
   readonly name: string
@@ -198,7 +198,7 @@ export function termsIn({ kind, nodes, taught }: Layout, hasCuts: boolean): read
 }
 
 function addTermsOfRow(
-  { partition, replica, columns, lanes, incidents }: Row,
+  { partition, replica, columns, lanes, incidents }: ReplicaRowLayout,
   terms: Set<TermName>,
 ): void {
   const { broker, down, log, truncation } = replica

@@ -3,7 +3,7 @@ import type { GroupState } from '../../../model/frame.ts'
 import type { GroupDetail, MemberRow, OffsetRow } from '../../../model/responses.ts'
 import { Badge, StateBadge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { ViewHeader } from '../../components/view-header.tsx'
 import { formatCount, formatList, formatNumber } from '../../format.ts'
 import { useDashboard, useTimeFormat } from '../../state/context.ts'
@@ -15,7 +15,7 @@ const LISTED_PARTITIONS = 24
 
 type Member = Omit<MemberRow, 'host'> & { readonly host?: string }
 
-const MEMBER_COLUMNS: readonly Column<Member>[] = [
+const MEMBER_COLUMNS: readonly DataTableColumn<Member>[] = [
   { title: 'Client ID', kind: 'text', cell: ({ clientId }) => clientId },
   {
     title: 'Assignment',
@@ -34,18 +34,18 @@ const MEMBER_COLUMNS: readonly Column<Member>[] = [
     cell: ({ memberId }) => <small>{memberId}</small>,
   },
 ]
-const HOST_COLUMN: Column<Member> = {
+const HOST_COLUMN: DataTableColumn<Member> = {
   title: 'Host',
   isSecondary: true,
   cell: ({ host }) => host ?? '–',
 }
 
-const OFFSET_COLUMNS: readonly Column<OffsetRow>[] = [
+const OFFSET_COLUMNS: readonly DataTableColumn<OffsetRow>[] = [
   { title: 'Partition', kind: 'text', cell: ({ id }) => id },
   { title: 'Committed offset', kind: 'number', cell: ({ committed }) => formatNumber(committed) },
   { title: 'Lag', kind: 'number', cell: ({ lag }) => formatNumber(lag) },
 ]
-const STATUS_COLUMN: Column<OffsetRow> = {
+const STATUS_COLUMN: DataTableColumn<OffsetRow> = {
   title: 'Lag status',
   isSecondary: true,
   cell: ({ status }) => (status === null ? '–' : <StateBadge state={status} />),

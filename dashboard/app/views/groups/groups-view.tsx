@@ -4,7 +4,7 @@ import type { LagStatusRow } from '../../../model/responses.ts'
 import { StateBadge } from '../../components/badge.tsx'
 import { EmptyState } from '../../components/empty-state.tsx'
 import { useNameFilter } from '../../components/name-filter.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { ViewHeader } from '../../components/view-header.tsx'
 import { formatNumber } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
@@ -12,7 +12,7 @@ import { linkTo, useLocation } from '../../state/location.ts'
 import { usePolling } from '../../state/requests.ts'
 import { GroupDetailSection } from './group-detail.tsx'
 
-const COLUMNS: readonly Column<GroupState>[] = [
+const COLUMNS: readonly DataTableColumn<GroupState>[] = [
   {
     title: 'Group',
     kind: 'text',
@@ -59,7 +59,7 @@ function GroupList({ pageSize }: { readonly pageSize: number }): JSX.Element {
   const hasServer = page.features !== null
 
   const { value: statuses } = usePolling<readonly LagStatusRow[]>(hasServer ? 'api/lag' : null)
-  const statusColumn: Column<GroupState> = {
+  const statusColumn: DataTableColumn<GroupState> = {
     title: 'Lag status',
     isSecondary: true,
     cell: ({ id }) => {

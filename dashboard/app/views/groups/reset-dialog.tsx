@@ -5,7 +5,7 @@ import type { GroupState } from '../../../model/frame.ts'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { SelectField, TextField } from '../../components/fields.tsx'
 import { Problem } from '../../components/problem.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { formatCount, formatNumber } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { request, withQuery } from '../../state/requests.ts'
@@ -29,7 +29,7 @@ const VALUE_FIELDS: Partial<Record<ResetTarget, Parameters<typeof TextField>[0]>
   },
 }
 
-const COLUMNS: readonly Column<OffsetChange>[] = [
+const COLUMNS: readonly DataTableColumn<OffsetChange>[] = [
   { title: 'Partition', kind: 'text', cell: ({ topic, partition }) => `${topic}-${partition}` },
   { title: 'Current', kind: 'number', cell: ({ current }) => formatNumber(current) },
   {

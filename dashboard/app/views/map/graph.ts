@@ -1,12 +1,12 @@
 import type { ClientError } from '../../../../failures/history/traffic-counts.ts'
-import type { Application, Flow } from '../../../model/application.ts'
+import type { ApplicationMap, ApplicationFlow } from '../../../model/application.ts'
 import {
   hasRecords,
   type Frame,
   type GroupState,
-  type PartitionState,
+  type FramePartition,
 } from '../../../model/frame.ts'
-import { connectorService, ServiceIndex, topicOf, type Service } from './services.ts'
+import { connectorService, ServiceIndex, topicOf, type MapService } from './services.ts'
 import { countUncommitted, isCommitOverdue } from './uncommitted.ts'
 
 /** A connection is idle after this long without a record. An error is shown at least this long. */
@@ -29,14 +29,14 @@ export interface TopicNode {
   readonly name: string
   isInternal: boolean
   /** Empty if a client has asked for a topic that does not exist. */
-  readonly partitions: readonly (PartitionState & { readonly rate: number })[]
+  readonly partitions: readonly (FramePartition & { readonly rate: number })[]
   readonly edges: Edge[]
   readonly errors: ClientError[]
   /** Set if the node stands for several topics: the edges of those topics. */
   readonly stackedEdges?: readonly Edge[]
 }
 
-export interface ServiceNode extends Service {
+export interface ServiceNode extends MapService {
   readonly clientIds: Set<string>
   /** Whether some of its clients have a library's default client ID. */
   hasDefaultId: boolean
@@ -71,7 +71,7 @@ export interface Edge {
 
 type ClusterState = Pick<Frame, 'atMs' | 'topics' | 'partitions' | 'groups'>
 
-export function buildGraph(application: Application, cluster: ClusterState): Graph {
+export function buildGraph(application: ApplicationMap, cluster: ClusterState): Graph {
   return new GraphBuilder(application, cluster).build()
 }
 
@@ -81,7 +81,7 @@ export function endsOf({ kind, service, topic }: Edge): readonly [from: MapNode,
 }
 
 class GraphBuilder {
-  readonly #application: Application
+  readonly #application: ApplicationMap
   readonly #cluster: ClusterState
   readonly #index: ServiceIndex
   /** By name. */
@@ -89,7 +89,7 @@ class GraphBuilder {
   readonly #services = new Map<string, ServiceNode>()
   readonly #edges = new Map<string, Edge>()
 
-  constructor(application: Application, cluster: ClusterState) {
+  constructor(application: ApplicationMap, cluster: ClusterState) {
     this.#application = application
     this.#cluster = cluster
     this.#index = new ServiceIndex(application, cluster.groups)
@@ -167,7 +167,7 @@ class GraphBuilder {
     }
   }
 
-  #addFlow(flow: Flow): void {
+  #addFlow(flow: ApplicationFlow): void {
     const { clientId, scope } = flow
     if (flow.kind === 'produce') {
       this.#count(flow, this.#index.ofClient(clientId, 'producers', scope))
@@ -184,7 +184,7 @@ class GraphBuilder {
     }
   }
 
-  #addUncommitted(edge: Edge, flow: Flow, readers: ReadonlySet<string>): void {
+  #addUncommitted(edge: Edge, flow: ApplicationFlow, readers: ReadonlySet<string>): void {
     const { groupStates, connector } = edge.service
     const now = { wallMs: this.#application.atMs, frameMs: this.#cluster.atMs }
 
@@ -201,7 +201,7 @@ class GraphBuilder {
     }
   }
 
-  #count(flow: Flow, service: Service): Edge {
+  #count(flow: ApplicationFlow, service: MapService): Edge {
     const edge = this.#addEdge(flow.kind, this.#addService(service, flow.clientId), flow.topic)
 
     edge.rate = (edge.rate ?? 0) + flow.rate
@@ -236,7 +236,7 @@ class GraphBuilder {
     edge.topic.errors.push(error)
   }
 
-  #senderOf({ api, clientId, topic, group, transactionalId, lastMs }: ClientError): Service {
+  #senderOf({ api, clientId, topic, group, transactionalId, lastMs }: ClientError): MapService {
     const index = this.#index
     if (PRODUCER_APIS.has(api)) return index.ofClient(clientId, 'producers', transactionalId)
     if (group !== null && index.isDefault(clientId)) return index.ofGroup(group)
@@ -252,7 +252,7 @@ class GraphBuilder {
     return (this.#topics.get(topic)?.partitions.length ?? 0) > 0
   }
 
-  #addService(service: Service, clientId?: string): ServiceNode {
+  #addService(service: MapService, clientId?: string): ServiceNode {
     const node: ServiceNode = this.#services.get(service.id) ?? {
       ...service,
       clientIds: new Set(),
@@ -315,7 +315,7 @@ function missingTopic(name: string): TopicNode {
   }
 }
 
-function isStreamsTopic(name: string, { kind, groups }: Service): boolean {
+function isStreamsTopic(name: string, { kind, groups }: MapService): boolean {
   return (
     kind === 'streams' &&
     STREAMS_TOPIC.test(name) &&
@@ -329,7 +329,7 @@ function kindOf({ api }: ClientError): Edge['kind'] {
 }
 
 /** Whether the client has since succeeded with the same topic in the same direction. */
-function resolves(flow: Flow, error: ClientError): boolean {
+function resolves(flow: ApplicationFlow, error: ClientError): boolean {
   return (
     flow.clientId === error.clientId &&
     flow.lastRequestMs > error.lastMs &&

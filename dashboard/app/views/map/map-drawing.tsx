@@ -10,8 +10,8 @@ import {
   layOutParts,
   shapeOf,
   type Box,
-  type Part,
-  type Point,
+  type GraphPart,
+  type MapPoint,
   type Size,
 } from './map-layout.ts'
 import { Viewport } from './viewport.tsx'
@@ -97,7 +97,7 @@ function SizedDrawing({
 }
 
 interface PartEdgesProps {
-  readonly part: Part & Point
+  readonly part: GraphPart & MapPoint
   readonly edges: ReadonlyMap<string, Edge>
   readonly selected: string | null
 }

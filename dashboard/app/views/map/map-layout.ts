@@ -20,7 +20,7 @@ const MAX_ROOMY_NODES = 20
 const LABEL_GAP = 0.4
 const PART_GAP = 2
 
-export interface Point {
+export interface MapPoint {
   readonly x: number
   readonly y: number
 }
@@ -31,10 +31,10 @@ export interface Size {
 }
 
 /** `x` and `y` are its centre. */
-export interface Box extends Point, Size {}
+export interface Box extends MapPoint, Size {}
 
 /** Everything that the layout depends on. Rates and lag do not change it. */
-export interface Shape {
+export interface MapShape {
   readonly isVertical: boolean
   readonly nodes: readonly (Size & { readonly id: string })[]
   readonly edges: readonly (Size & {
@@ -45,7 +45,7 @@ export interface Shape {
 }
 
 /** A connected part of the graph, in coordinates of its own. */
-export interface Part extends Size {
+export interface GraphPart extends Size {
   /** In reading order. */
   readonly nodes: readonly (Box & { readonly id: string })[]
   readonly edges: readonly { readonly id: string; readonly path: string; readonly label: Box }[]
@@ -53,10 +53,10 @@ export interface Part extends Size {
 
 export interface Arrangement extends Size {
   /** `x` and `y` are a part's top left corner. */
-  readonly parts: readonly (Part & Point)[]
+  readonly parts: readonly (GraphPart & MapPoint)[]
 }
 
-export function shapeOf({ nodes, edges }: Graph, isVertical: boolean): Shape {
+export function shapeOf({ nodes, edges }: Graph, isVertical: boolean): MapShape {
   return {
     isVertical,
     nodes: nodes.map((node) => ({ id: node.id, ...nodeSize(node, isVertical) })),
@@ -68,17 +68,17 @@ export function shapeOf({ nodes, edges }: Graph, isVertical: boolean): Shape {
 }
 
 /** Lays out each connected part by itself, the largest first. */
-export function layOutParts(shape: Shape): readonly Part[] {
+export function layOutParts(shape: MapShape): readonly GraphPart[] {
   return splitShape(shape)
     .sort((a, b) => b.nodes.length - a.nodes.length)
     .map(layOutPart)
 }
 
 /** Puts the parts in rows that are as wide as `available`, or as the widest part. */
-export function arrange(parts: readonly Part[], available: number): Arrangement {
+export function arrange(parts: readonly GraphPart[], available: number): Arrangement {
   const limit = Math.max(available, ...parts.map(({ width }) => width))
-  const placed: (Part & Point)[] = []
-  let corner: Point = { x: 0, y: 0 }
+  const placed: (GraphPart & MapPoint)[] = []
+  let corner: MapPoint = { x: 0, y: 0 }
   let width = 0
   let height = 0
 
@@ -110,8 +110,8 @@ function labelSize({ kind, errors, isRateShared, uncommitted }: Edge): Size {
   return errors.length > 0 ? { width: 8, height: size.height + 3 } : size
 }
 
-function splitShape(shape: Shape): Shape[] {
-  const parts: Shape[] = []
+function splitShape(shape: MapShape): MapShape[] {
+  const parts: MapShape[] = []
   const seen = new Set<string>()
 
   for (const { id: start } of shape.nodes) {
@@ -132,7 +132,7 @@ function splitShape(shape: Shape): Shape[] {
   return parts
 }
 
-function layOutPart(shape: Shape): Part {
+function layOutPart(shape: MapShape): GraphPart {
   const { nodes, edges, isVertical } = shape
   const graph = new DagreGraph<GraphLabel, NodeLabel, EdgeLabel>()
   const rowGap = nodes.length > MAX_ROOMY_NODES ? 0.8 : 3.2
@@ -145,7 +145,7 @@ function layOutPart(shape: Shape): Part {
   // A vertical map is laid out from left to right too, with its axes swapped.
   const turn = (box: Box): Box =>
     isVertical ? { x: box.y, y: box.x, width: box.height, height: box.width } : box
-  const format = ({ x, y }: Point): string =>
+  const format = ({ x, y }: MapPoint): string =>
     (isVertical ? [y, x] : [x, y]).map((value) => value.toFixed(2)).join(',')
 
   for (const node of nodes) graph.setNode(node.id, { ...turn(boxOf(node)) })
@@ -169,7 +169,9 @@ function layOutPart(shape: Shape): Part {
     const own = turn(boxOf(edge))
     const shift = ((isBack ? 1 : -1) * (space.height - own.height)) / 2
 
-    const bends = (route.points ?? []).slice(1, -1).map(({ x, y }: Point) => ({ x, y: y + shift }))
+    const bends = (route.points ?? [])
+      .slice(1, -1)
+      .map(({ x, y }: MapPoint) => ({ x, y: y + shift }))
     if (isBack) bends.reverse()
     const start = portOf(boxOf(graph.node(from)), bends[0])
     const end = portOf(boxOf(graph.node(to)), bends.at(-1))
@@ -189,7 +191,7 @@ function layOutPart(shape: Shape): Part {
  * Within a cycle, an edge runs back if it leads towards the sources of the records. Dagre's own
  * depth-first search would unroll the cycles into one long chain.
  */
-function findBackEdges({ nodes, edges }: Shape): (edge: Shape['edges'][number]) => boolean {
+function findBackEdges({ nodes, edges }: MapShape): (edge: MapShape['edges'][number]) => boolean {
   const outgoing = Map.groupBy(edges, ({ from }) => from)
   const reach = (starts: readonly string[]): ReadonlySet<string> => {
     const found = new Set(starts)
@@ -211,13 +213,13 @@ function boxOf({ x = 0, y = 0, width = 0, height = 0 }: Partial<Box>): Box {
 }
 
 /** The point on the side that faces `next`. Edges to different rows get different points. */
-function portOf(box: Box, next: Point = box): Point {
+function portOf(box: Box, next: MapPoint = box): MapPoint {
   const shift = Math.tanh((next.y - box.y) / (2 * box.height)) * box.height * 0.3
   return { x: box.x + (Math.sign(next.x - box.x) * box.width) / 2, y: box.y + shift }
 }
 
 /** The curve is level at each point, and straight under its arrowhead. */
-function curveThrough(points: readonly Point[], format: (point: Point) => string): string {
+function curveThrough(points: readonly MapPoint[], format: (point: MapPoint) => string): string {
   const steps = points.map((point, index) => {
     const previous = points[index - 1]
     if (previous === undefined) return `M${format(point)}`

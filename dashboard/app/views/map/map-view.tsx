@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Application } from '../../../model/application.ts'
+import type { ApplicationMap } from '../../../model/application.ts'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { EmptyState } from '../../components/empty-state.tsx'
 import { formatCount, formatNumber } from '../../format.ts'
@@ -21,7 +21,7 @@ const BUSY_POLL_MS = 2000
 export function MapView(): JSX.Element {
   const { frame, isBusy } = useDashboard()
   const pollMs = isBusy === true ? BUSY_POLL_MS : undefined
-  const { value: application, error } = usePolling<Application>('api/application', pollMs)
+  const { value: application, error } = usePolling<ApplicationMap>('api/application', pollMs)
   const hasFrame = frame.nodes.length > 0
 
   // Frames arrive more often than the traffic, but only the traffic renders the map again.
@@ -41,7 +41,7 @@ export function MapView(): JSX.Element {
 }
 
 interface ApplicationMapProps {
-  readonly application: Application
+  readonly application: ApplicationMap
   readonly graph: Graph
   readonly error: string | null
 }

@@ -2,7 +2,7 @@ import { Fragment, type JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { StateBadge } from '../../components/badge.tsx'
 import { Icon } from '../../components/icon.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { formatCount, formatList, formatNumber } from '../../format.ts'
 import { linkTo } from '../../state/location.ts'
 import {
@@ -153,7 +153,7 @@ function stallsOf({ partitions }: TopicNode): readonly string[] {
 
 type PartitionRow = TopicNode['partitions'][number]
 
-const PARTITION_COLUMNS: readonly Column<PartitionRow>[] = [
+const PARTITION_COLUMNS: readonly DataTableColumn<PartitionRow>[] = [
   {
     title: 'Partition',
     cell: ({ id, partition }) => <a href={linkTo('flow', `partition:${id}`)}>{partition}</a>,
@@ -183,7 +183,7 @@ const PARTITION_COLUMNS: readonly Column<PartitionRow>[] = [
 function Partitions({ topic }: { readonly topic: TopicNode }): JSX.Element {
   const groups = new Set(topic.edges.flatMap(({ service }) => service.groupStates))
   const lagColumns = [...groups].flatMap(
-    ({ id: group, offsets = [], lags = [] }): Column<PartitionRow>[] => {
+    ({ id: group, offsets = [], lags = [] }): DataTableColumn<PartitionRow>[] => {
       const byPartition = new Map(offsets.map(([partition], index) => [partition, lags[index]]))
       if (!topic.partitions.some(({ id }) => byPartition.has(id))) return []
 
@@ -245,7 +245,7 @@ function ServiceFacts({ service }: { readonly service: ServiceNode }): JSX.Eleme
 function Connections({ node, selection, nowMs }: DetailsProps): JSX.Element {
   const other = (edge: Edge): MapNode => (node.kind === 'topic' ? edge.service : edge.topic)
   const isInput = (edge: Edge): boolean => endsOf(edge)[1] === node
-  const columns: readonly Column<Edge>[] = [
+  const columns: readonly DataTableColumn<Edge>[] = [
     {
       title: node.kind === 'topic' ? 'Service' : 'Topic',
       kind: 'text',

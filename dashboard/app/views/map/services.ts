@@ -1,6 +1,10 @@
 // Decides which clients and groups form one service. See design decision 0043.
 import type { GroupLink } from '../../../../failures/history/traffic-counts.ts'
-import type { Application, Flow, MappedConnector } from '../../../model/application.ts'
+import type {
+  ApplicationMap,
+  ApplicationFlow,
+  MappedConnector,
+} from '../../../model/application.ts'
 import type { GroupState } from '../../../model/frame.ts'
 
 /** Unrelated applications share these client IDs. `test` is that of `k.clientConfig`. */
@@ -18,7 +22,7 @@ const HEARTBEAT_GAP_MS = 15_000
 
 export type ClientRole = 'producers' | 'consumers' | 'clients'
 
-export interface Service {
+export interface MapService {
   readonly id: string
   readonly name: string
   /** `unnamed` stands for all clients of one role that have the same default client ID. */
@@ -29,7 +33,7 @@ export interface Service {
 
 export interface Readers {
   /** The services that can be reading now. */
-  readonly current: readonly Service[]
+  readonly current: readonly MapService[]
   /** Whether several services have used the client ID for the topic, now or earlier. */
   readonly isShared: boolean
   /** The groups that have used the client ID for the topic. */
@@ -38,7 +42,7 @@ export interface Readers {
 
 /** Its keys have the forms `client:ID`, `group:ID`, `streams:INSTANCE` and `transaction:ID`. */
 export class ServiceIndex {
-  readonly #application: Application
+  readonly #application: ApplicationMap
   readonly #groups: ReadonlyMap<string, GroupState>
   readonly #groupIds: ReadonlySet<string>
   /** By client ID. */
@@ -47,7 +51,7 @@ export class ServiceIndex {
   /** The keys of one service share a set. */
   readonly #linkedKeys = new Map<string, Set<string>>()
 
-  constructor(application: Application, groups: readonly GroupState[]) {
+  constructor(application: ApplicationMap, groups: readonly GroupState[]) {
     const links = [...application.groupLinks, ...groups.flatMap(memberLinks)]
     const memberships = links.filter(({ transactionalId }) => transactionalId === null)
 
@@ -66,12 +70,12 @@ export class ServiceIndex {
     }
   }
 
-  ofGroup(group: string): Service {
+  ofGroup(group: string): MapService {
     const connector = this.#connectorOfGroup(group)
     return connector === undefined ? this.#serviceOf(`group:${group}`) : connectorService(connector)
   }
 
-  ofClient(clientId: string, role: ClientRole, transactionalId: string | null = null): Service {
+  ofClient(clientId: string, role: ClientRole, transactionalId: string | null = null): MapService {
     if (clientId === this.#application.ownClientId) {
       return { id: `client:${clientId}`, name: 'Kafkette', kind: 'own', groups: [] }
     }
@@ -96,7 +100,7 @@ export class ServiceIndex {
     clientId,
     topic,
     lastRequestMs,
-  }: Pick<Flow, 'clientId' | 'topic' | 'lastRequestMs'>): Readers {
+  }: Pick<ApplicationFlow, 'clientId' | 'topic' | 'lastRequestMs'>): Readers {
     const links = (this.#memberships.get(clientId) ?? []).filter(
       (link) => link.topics.includes(topic) || this.#hasOffsets(link.group, topic),
     )
@@ -156,7 +160,7 @@ export class ServiceIndex {
   }
 
   /** A service with exactly one chosen client ID has that name, and any other that of its groups. */
-  #serviceOf(key: string): Service {
+  #serviceOf(key: string): MapService {
     const keys = [...(this.#linkedKeys.get(key) ?? [key])]
     const named = (prefix: string): string[] =>
       keys.filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length))
@@ -171,7 +175,7 @@ export class ServiceIndex {
   }
 }
 
-export function connectorService(connector: MappedConnector): Service {
+export function connectorService(connector: MappedConnector): MapService {
   const { name, group } = connector
   return {
     id: `connector:${name}`,
@@ -203,6 +207,6 @@ function instanceOf(clientId: string): string {
   return clientId.replace(STREAMS_SUFFIX, '')
 }
 
-function distinct(services: readonly Service[]): Service[] {
+function distinct(services: readonly MapService[]): MapService[] {
   return [...new Map(services.map((service) => [service.id, service])).values()]
 }

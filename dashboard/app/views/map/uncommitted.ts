@@ -1,6 +1,6 @@
 // A partition without a committed offset has no lag, however much its group has fetched.
-import type { Flow } from '../../../model/application.ts'
-import type { GroupState, PartitionState } from '../../../model/frame.ts'
+import type { ApplicationFlow } from '../../../model/application.ts'
+import type { GroupState, FramePartition } from '../../../model/frame.ts'
 
 /** Exceeds the longest defaults: 60 s between Connect's commits, and for a transaction. */
 const OVERDUE_MS = 65_000
@@ -9,9 +9,9 @@ const FRAME_AGE_MS = 5000
 
 /** The records that a flow has fetched from the partitions in which the group has no offset. */
 export function countUncommitted(
-  flow: Flow,
+  flow: ApplicationFlow,
   { type, offsets, omittedOffsets }: GroupState,
-  partitions: readonly PartitionState[],
+  partitions: readonly FramePartition[],
 ): number {
   if (type === 'share' || omittedOffsets !== undefined) return 0
 
@@ -27,7 +27,7 @@ export function countUncommitted(
  * One offset refutes that, because a healthy consumer may process its partitions one by one.
  */
 export function isCommitOverdue(
-  { firstRecordMs = Infinity, lastRecordMs }: Flow,
+  { firstRecordMs = Infinity, lastRecordMs }: ApplicationFlow,
   { members, offsets = [], rebalances }: GroupState,
   now: { readonly wallMs: number; readonly frameMs: number },
 ): boolean {

@@ -1,7 +1,7 @@
 // The contents of the produce form. A part keeps its original bytes until it is edited.
 import type { FullRecord, Payload, PayloadInput } from '../../../model/records.ts'
 
-export interface Draft {
+export interface RecordDraft {
   readonly topic: string
   /** Empty leaves the choice to the partitioner. */
   readonly partition: string
@@ -28,7 +28,7 @@ export interface PartDraft {
 export const EMPTY_PART: PartDraft = { text: '', isNull: false }
 const NULL_PART: PartDraft = { text: '', isNull: true }
 
-export function draftOf(topic: string, record?: FullRecord): Draft {
+export function draftOf(topic: string, record?: FullRecord): RecordDraft {
   if (record === undefined)
     return { topic, partition: '', key: NULL_PART, value: EMPTY_PART, headers: [] }
 
@@ -57,7 +57,11 @@ function partOf(original: Payload | null): PartDraft {
 }
 
 /** A new key may belong in another partition than the record that is resent. */
-export function editPart(draft: Draft, part: 'key' | 'value', change: Partial<PartDraft>): Draft {
+export function editPart(
+  draft: RecordDraft,
+  part: 'key' | 'value',
+  change: Partial<PartDraft>,
+): RecordDraft {
   const isRekeyed = part === 'key' && draft.isPartitionInherited === true
 
   return {
@@ -71,7 +75,7 @@ export function subjectOf({ encoding }: PartDraft): string | undefined {
   return encoding?.startsWith('subject:') === true ? encoding.slice('subject:'.length) : undefined
 }
 
-export function withDefaultEncodings(draft: Draft, subjects: readonly string[]): Draft {
+export function withDefaultEncodings(draft: RecordDraft, subjects: readonly string[]): RecordDraft {
   const resolve = (part: 'key' | 'value'): PartDraft => {
     const subject = `${draft.topic}-${part}`
     return { encoding: subjects.includes(subject) ? `subject:${subject}` : 'text', ...draft[part] }
@@ -93,7 +97,7 @@ export function isUnedited({ original, text, isNull, encoding }: PartDraft): boo
 
 /** The body of `POST /api/records`. `source` is the topic of the record that is resent. */
 export function requestBodyOf(
-  { topic, partition, key, value, headers }: Draft,
+  { topic, partition, key, value, headers }: RecordDraft,
   source: string,
 ): object {
   return {

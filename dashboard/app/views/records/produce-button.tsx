@@ -5,7 +5,7 @@ import { Dialog } from '../../components/dialog.tsx'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo } from '../../state/location.ts'
 import { request } from '../../state/requests.ts'
-import { draftOf, requestBodyOf, type Draft } from './draft.ts'
+import { draftOf, requestBodyOf, type RecordDraft } from './draft.ts'
 import { ProduceForm } from './produce-form.tsx'
 import type { Position } from './row.ts'
 
@@ -26,7 +26,7 @@ export function ProduceButton({ topic, original }: ProduceButtonProps): JSX.Elem
   // Resending an old record would change the state of the service that owns the topic.
   if (frame.topics.some(({ id, isInternal }) => id === topic && isInternal)) return null
 
-  const produce = async (final: Draft): Promise<void> => {
+  const produce = async (final: RecordDraft): Promise<void> => {
     const body = requestBodyOf(final, topic)
     const [position] = await request<readonly [Position]>({
       method: 'POST',

@@ -6,18 +6,24 @@ import { Problem } from '../../components/problem.tsx'
 import { formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { useSubjects } from '../schemas/subjects.ts'
-import { editPart, EMPTY_PART, isUnedited, withDefaultEncodings, type Draft } from './draft.ts'
+import {
+  editPart,
+  EMPTY_PART,
+  isUnedited,
+  withDefaultEncodings,
+  type RecordDraft,
+} from './draft.ts'
 import { PartEditor } from './part-editor.tsx'
 
 const EDITABLE_HEADERS = 100
 
 interface DraftProps {
-  readonly draft: Draft
-  readonly onChange: (draft: Draft) => void
+  readonly draft: RecordDraft
+  readonly onChange: (draft: RecordDraft) => void
 }
 
 interface ProduceFormProps extends DraftProps {
-  readonly onSubmit: (draft: Draft) => Promise<void>
+  readonly onSubmit: (draft: RecordDraft) => Promise<void>
 }
 
 export function ProduceForm({ draft, onChange, onSubmit }: ProduceFormProps): JSX.Element {
@@ -116,7 +122,7 @@ function Editors({
 
 function HeaderEditors({ draft, onChange }: DraftProps): JSX.Element {
   const { headers } = draft
-  const update = (next: Draft['headers']): void => onChange({ ...draft, headers: next })
+  const update = (next: RecordDraft['headers']): void => onChange({ ...draft, headers: next })
   const hidden = Math.max(0, headers.length - EDITABLE_HEADERS)
 
   return (

@@ -7,12 +7,12 @@ import { usePolling, withQuery } from '../../state/requests.ts'
 import { LongText } from './long-text.tsx'
 import { PayloadView } from './payload-view.tsx'
 import { linkToRecord, ProduceButton } from './produce-button.tsx'
-import { describeDeadLetter, type Row } from './row.ts'
+import { describeDeadLetter, type RecordListRow } from './row.ts'
 
 const HEADERS_PER_PAGE = 50
 
 interface RecordDetailProps {
-  readonly row: Row
+  readonly row: RecordListRow
   readonly liveTopic?: string
 }
 
@@ -89,7 +89,7 @@ function reveal(element: Element | null): void {
 function Headers({
   record: { headers, omittedHeaders = 0 },
 }: {
-  readonly record: Row
+  readonly record: RecordListRow
 }): JSX.Element {
   const { items, pager } = usePage(headers, HEADERS_PER_PAGE, 'headers')
 
@@ -122,7 +122,11 @@ function Headers({
   )
 }
 
-function Metadata({ record }: { readonly record: Row & Partial<FullRecord> }): JSX.Element {
+function Metadata({
+  record,
+}: {
+  readonly record: RecordListRow & Partial<FullRecord>
+}): JSX.Element {
   const { timestampMs, timestampType = 'Timestamp', producerId } = record
   const fields = Object.entries({
     Position: `partition ${record.partition}, offset ${record.offset}`,

@@ -5,14 +5,14 @@ import { Icon } from '../../components/icon.tsx'
 import { formatBytes, formatElapsedMs, formatNumber, formatTimestamp } from '../../format.ts'
 import { keyColour } from '../flow/key-colour.ts'
 import { RecordDetail } from './record-detail.tsx'
-import { describeDeadLetter, idOf, type Row } from './row.ts'
+import { describeDeadLetter, idOf, type RecordListRow } from './row.ts'
 
 const LINE_LENGTH = 240
 const UUID_LENGTH = 36
 const TONES = { open: 'warn', committed: 'good', aborted: 'bad', unknown: 'neutral' } as const
 
 interface RecordListProps {
-  readonly rows: readonly Row[]
+  readonly rows: readonly RecordListRow[]
   /** Set if the server can read the records in full. */
   readonly liveTopic?: string
   readonly showsTopic?: boolean
@@ -26,7 +26,7 @@ interface Column {
   readonly class: string
   /** A CSS grid track. */
   readonly width: string
-  readonly cell: (row: Row) => JSX.Element | string | number | null
+  readonly cell: (row: RecordListRow) => JSX.Element | string | number | null
 }
 
 /** Has one line for each record, which opens below that line. */
@@ -35,7 +35,7 @@ export function RecordList(props: RecordListProps): JSX.Element {
   const columns = columnsOf(props)
   const widths = columns.map(({ width }) => width).join(' ')
 
-  const renderRow = (row: Row): JSX.Element => {
+  const renderRow = (row: RecordListRow): JSX.Element => {
     const id = idOf(row)
     const isOpen = opened.includes(id)
     const toggle = ({ currentTarget, detail: clicks }: MouseEvent): void => {
@@ -138,7 +138,7 @@ function columnsOf({ rows, showsTopic = false }: RecordListProps): readonly Colu
   return columns.filter((column) => column !== false)
 }
 
-function keyCell({ key, marker, match }: Row): JSX.Element | null {
+function keyCell({ key, marker, match }: RecordListRow): JSX.Element | null {
   if (marker !== undefined) return null
   if (key === null) return <i class="muted">null</i>
 
@@ -150,7 +150,7 @@ function keyCell({ key, marker, match }: Row): JSX.Element | null {
   )
 }
 
-function valueCell({ value, marker, transaction, match }: Row): JSX.Element {
+function valueCell({ value, marker, transaction, match }: RecordListRow): JSX.Element {
   if (marker !== undefined) return <Badge>{marker} marker</Badge>
 
   const operation = value?.preview?.operation

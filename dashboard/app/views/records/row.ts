@@ -2,17 +2,17 @@ import type { RecordRow } from '../../../model/records.ts'
 import type { TracedRecord } from '../../../model/trace.ts'
 
 /** A record of a live cluster, a trace or a replay. A replay knows no timestamps, sizes or headers. */
-export type Row = Omit<RecordRow, 'timestampMs'> &
+export type RecordListRow = Omit<RecordRow, 'timestampMs'> &
   Partial<Pick<TracedRecord, 'timestampMs' | 'topic' | 'atMs'>>
 
-export type Position = Pick<Row, 'topic' | 'partition' | 'offset'>
+export type Position = Pick<RecordListRow, 'topic' | 'partition' | 'offset'>
 
 export function idOf({ topic = '', partition, offset }: Position): string {
   return `${topic} ${partition} ${offset}`
 }
 
 /** Reads the context headers of a Connect dead letter. Null if the record has none. */
-export function describeDeadLetter({ headers }: Row): string | null {
+export function describeDeadLetter({ headers }: RecordListRow): string | null {
   const field = (suffix: string): string | undefined =>
     headers.findLast(({ name }) => name === `__connect.errors.${suffix}`)?.value?.text
   if (field('topic') === undefined) return null

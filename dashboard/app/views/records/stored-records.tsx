@@ -4,14 +4,14 @@ import { useState } from 'preact/hooks'
 import type { Frame } from '../../../model/frame.ts'
 import { compileSearch, findMatch, MAX_SEARCH_LENGTH } from '../../../model/record-search.ts'
 import type { Payload } from '../../../model/records.ts'
-import { recordAt, type Trace } from '../../../model/trace.ts'
+import { recordAt, type TraceDetails } from '../../../model/trace.ts'
 import { EmptyState } from '../../components/empty-state.tsx'
 import { TextField } from '../../components/fields.tsx'
 import { usePage } from '../../components/pager.tsx'
 import { useDashboard } from '../../state/context.ts'
 import { leaderLogOf } from '../partition-totals.ts'
 import { RecordList } from './record-list.tsx'
-import type { Row } from './row.ts'
+import type { RecordListRow } from './row.ts'
 
 const ROWS_PER_PAGE = 100
 
@@ -67,14 +67,18 @@ export function StoredRecords({ topic }: { readonly topic?: string }): JSX.Eleme
   )
 }
 
-function tracedRows({ records }: Trace, atMs: number, topic?: string): readonly Row[] {
+function tracedRows(
+  { records }: TraceDetails,
+  atMs: number,
+  topic?: string,
+): readonly RecordListRow[] {
   return records
     .filter((record) => record.atMs <= atMs && record.topic === (topic ?? record.topic))
     .map((record) => recordAt(record, atMs))
     .reverse()
 }
 
-function sampledRows({ partitions }: Frame, topic?: string): readonly Row[] {
+function sampledRows({ partitions }: Frame, topic?: string): readonly RecordListRow[] {
   return partitions.flatMap((state) => {
     const log = state.topic === topic ? leaderLogOf(state) : null
     return (log?.tail?.cells ?? [])
@@ -95,7 +99,7 @@ function payloadOf(text: string | null): Payload | null {
     : { text, isBinary: false, isTruncated: false, sizeBytes: text.length }
 }
 
-function searchRows(rows: readonly Row[], search: string): readonly Row[] {
+function searchRows(rows: readonly RecordListRow[], search: string): readonly RecordListRow[] {
   const pattern = compileSearch(search)
   const textOf = (payload: Payload | null): string =>
     (payload?.isBinary === true ? '0x' : '') + (payload?.text ?? '')

@@ -6,7 +6,7 @@ import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { TextField, type FormValues } from '../../components/fields.tsx'
 import { useNameFilter } from '../../components/name-filter.tsx'
 import { Problem } from '../../components/problem.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { formatBytes, formatCount } from '../../format.ts'
 import { request, usePolling, withQuery } from '../../state/requests.ts'
 
@@ -21,7 +21,7 @@ const LOSSES: Readonly<Record<string, string>> = {
 }
 const UNITS_MS = { day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1000 }
 
-const COLUMNS: readonly Column<ConfigRow>[] = [
+const COLUMNS: readonly DataTableColumn<ConfigRow>[] = [
   { title: 'Name', kind: 'text', cell: ({ name }) => name },
   {
     title: 'Value',
@@ -64,7 +64,7 @@ export function TopicConfigs({ topic, isReadOnly }: TopicConfigsProps): JSX.Elem
       {verb}
     </button>
   )
-  const actions: Column<ConfigRow> = {
+  const actions: DataTableColumn<ConfigRow> = {
     title: 'Change',
     kind: 'number',
     cell: (config) => (

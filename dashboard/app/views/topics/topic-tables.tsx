@@ -1,8 +1,8 @@
 // The tabs of a topic that need only the frame, and therefore also work in a replay.
 import type { JSX } from 'preact'
-import type { Frame, GroupState, PartitionState } from '../../../model/frame.ts'
+import type { Frame, GroupState, FramePartition } from '../../../model/frame.ts'
 import { StateBadge } from '../../components/badge.tsx'
-import { Table, type Column } from '../../components/table.tsx'
+import { Table, type DataTableColumn } from '../../components/table.tsx'
 import { formatBytes, formatNumber } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { linkTo } from '../../state/location.ts'
@@ -15,7 +15,7 @@ interface Consumer {
   readonly lag: number | null
 }
 
-const PARTITION_COLUMNS: readonly Column<PartitionState>[] = [
+const PARTITION_COLUMNS: readonly DataTableColumn<FramePartition>[] = [
   { title: 'Partition', cell: ({ partition }) => partition },
   { title: 'Leader', cell: ({ leader }) => (leader < 0 ? 'none' : `Broker ${leader}`) },
   {
@@ -48,7 +48,7 @@ const PARTITION_COLUMNS: readonly Column<PartitionState>[] = [
   },
 ]
 
-const CONSUMER_COLUMNS: readonly Column<Consumer>[] = [
+const CONSUMER_COLUMNS: readonly DataTableColumn<Consumer>[] = [
   {
     title: 'Group',
     kind: 'text',

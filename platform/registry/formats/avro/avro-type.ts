@@ -12,29 +12,29 @@ export const PRIMITIVES = [
 ] as const
 
 /** The attributes that Avro does not reserve, such as `logicalType`, in their original order. */
-export type Properties = ReadonlyMap<string, Json>
+export type AvroAttributes = ReadonlyMap<string, Json>
 
 export interface PrimitiveType {
   readonly type: (typeof PRIMITIVES)[number]
-  readonly properties: Properties
+  readonly properties: AvroAttributes
 }
 
 export interface ArrayType {
   readonly type: 'array'
   readonly items: AvroType
-  readonly properties: Properties
+  readonly properties: AvroAttributes
 }
 
 export interface MapType {
   readonly type: 'map'
   readonly values: AvroType
-  readonly properties: Properties
+  readonly properties: AvroAttributes
 }
 
 export interface UnionType {
   readonly type: 'union'
   readonly branches: readonly BranchType[]
-  readonly properties: Properties
+  readonly properties: AvroAttributes
 }
 
 export interface Name {
@@ -48,7 +48,7 @@ export interface Definition extends Name {
   readonly doc: string | null
   /** Full names. */
   readonly aliases: ReadonlySet<string>
-  readonly properties: Properties
+  readonly properties: AvroAttributes
 }
 
 export interface RecordType extends Definition {
@@ -78,7 +78,7 @@ export interface AvroField {
   readonly defaultValue: Json | undefined
   readonly order: string
   readonly aliases: readonly string[]
-  readonly properties: Properties
+  readonly properties: AvroAttributes
 }
 
 export type NamedType = RecordType | EnumType | FixedType

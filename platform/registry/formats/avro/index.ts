@@ -14,7 +14,7 @@ export {
   type FixedType,
   type MapType,
   type PrimitiveType,
-  type Properties,
+  type AvroAttributes,
   type RecordType,
   type UnionType,
 } from './avro-type.ts'

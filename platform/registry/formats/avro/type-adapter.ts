@@ -8,7 +8,7 @@ import {
   type AvroType,
   type BranchType,
   type Definition,
-  type Properties,
+  type AvroAttributes,
   type RecordType,
 } from './avro-type.ts'
 import { unescapeNames, type AvscField, type AvscType } from './avsc.ts'
@@ -24,7 +24,7 @@ const TYPE_KEYS = new Set(
 )
 const ENUM_KEYS = new Set([...TYPE_KEYS, 'default'])
 const FIELD_KEYS = new Set(['name', 'type', 'doc', 'default', 'order', 'aliases'])
-const NO_PROPERTIES: Properties = new Map()
+const NO_PROPERTIES: AvroAttributes = new Map()
 
 /** Converts avsc's types, and adds the docs, defaults, aliases and properties from their JSON. */
 export class TypeAdapter {
@@ -108,13 +108,13 @@ export class TypeAdapter {
   }
 }
 
-function definitionOf(avscName: string, json: JsonObject, properties: Properties): Definition {
+function definitionOf(avscName: string, json: JsonObject, properties: AvroAttributes): Definition {
   const name = qualify(unescapeNames(avscName))
   const aliases = new Set(aliasesOf(json).map((alias) => qualify(alias, name.namespace).fullName))
   return { ...name, doc: textOf(json.doc), aliases, properties }
 }
 
-function propertiesOf(json: JsonObject, reserved: ReadonlySet<string>): Properties {
+function propertiesOf(json: JsonObject, reserved: ReadonlySet<string>): AvroAttributes {
   const keys = Object.keys(json).filter((key) => !reserved.has(key))
   return keys.length === 0 ? NO_PROPERTIES : new Map(keys.map((key) => [key, json[key] ?? null]))
 }

@@ -10,7 +10,7 @@ import {
   type AvroType,
   type Name,
   type NamedType,
-  type Properties,
+  type AvroAttributes,
 } from './avro-type.ts'
 import { DefaultChecker } from './default-checker.ts'
 import { exactDouble, floatingValue, printJson, quote } from './java-json.ts'
@@ -126,7 +126,7 @@ class TypePrinter {
     return `,"aliases":${printJson((this.#isSorted ? aliases.toSorted() : aliases).map(shorten))}`
   }
 
-  #properties(properties: Properties, leading: readonly string[]): string {
+  #properties(properties: AvroAttributes, leading: readonly string[]): string {
     if (properties.size === 0) return ''
     const keys = [...properties.keys()]
     let text = ''

@@ -1,4 +1,4 @@
-import type { Difference } from './differences.ts'
+import type { SchemaDifference } from './differences.ts'
 import { isJsonMap } from './json-document.ts'
 import { isSubset, toConstantCase } from './keyword-diff.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -8,7 +8,7 @@ import type { WorkBudget } from './work-budget.ts'
 /** Collects the differences of one pair of schemas. Paths are relative to the pair. */
 export interface PairReport {
   readonly budget: WorkBudget
-  add(type: Difference['type'], path: string): void
+  add(type: SchemaDifference['type'], path: string): void
   /** Adds the differences of two subschemas, and returns whether they are compatible. */
   descend(writer: SchemaNode, reader: SchemaNode, path: string): boolean
 }

@@ -1,7 +1,7 @@
 import type { CompatibilityOptions, Incompatibility } from '../schema-format.ts'
 
 /** An incompatible change. `type` is Confluent's name for it, from the writer to the reader. */
-export interface Difference {
+export interface SchemaDifference {
   readonly type: string
   /** Empty, or segments that each start with a slash. */
   readonly path: string
@@ -35,7 +35,7 @@ const DESCRIPTIONS: readonly (readonly [RegExp, string])[] = [
 ]
 
 export function describeDifference(
-  { type, path }: Difference,
+  { type, path }: SchemaDifference,
   { reader }: CompatibilityOptions,
 ): Incompatibility {
   const template =

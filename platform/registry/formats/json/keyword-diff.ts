@@ -1,6 +1,6 @@
 import { cacheByIdentity } from '../../../../src/base/cache-by-identity.ts'
 import { ExactNumber } from '../../../../src/base/exact-json.ts'
-import type { Difference } from './differences.ts'
+import type { SchemaDifference } from './differences.ts'
 import { compareNumbers, isArray, isMultipleOf, printDocument } from './json-document.ts'
 import type { JsonValue } from './json-document.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -30,9 +30,9 @@ export function isSubset(some: ReadonlySet<string>, all: ReadonlySet<string>): b
 }
 
 /** Compares the keywords that contain no schema, for two shapes of the same `kind`. */
-export function compareKeywords(kind: string, writer: Shape, reader: Shape): Difference[] {
+export function compareKeywords(kind: string, writer: Shape, reader: Shape): SchemaDifference[] {
   const [before, after] = [writer.node, reader.node]
-  const differences: Difference[] = []
+  const differences: SchemaDifference[] = []
   const add = (keyword: string, change: string | null, name?: string): void => {
     if (change !== null)
       differences.push({

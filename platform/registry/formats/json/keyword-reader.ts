@@ -5,7 +5,7 @@ import { parseJavaPattern } from '../../../../src/base/patterns/java-parser.ts'
 import { catchPatternError, PatternError } from '../../../../src/base/patterns/pattern-error.ts'
 import { isArray, isJsonMap, printDocument, toDecimal } from './json-document.ts'
 import type { JsonObject, JsonValue } from './json-document.ts'
-import type { Draft } from './meta-schemas.ts'
+import type { JsonSchemaDraft } from './meta-schemas.ts'
 import { failAt, type SchemaNode } from './schema-node.ts'
 
 type Check = readonly [expected: string, test: (value: JsonValue) => boolean]
@@ -38,7 +38,13 @@ const TYPE: Check = [
 const DEPENDENCIES = objectOf('schemas or string arrays', (it) => isSchema(it) || isNames(it))
 const COUNTS = 'minLength maxLength minItems maxItems minProperties maxProperties'
 
-const RULES: readonly (readonly [first: Draft, last: Draft, Role, keywords: string, Check])[] = [
+const RULES: readonly (readonly [
+  first: JsonSchemaDraft,
+  last: JsonSchemaDraft,
+  Role,
+  keywords: string,
+  Check,
+])[] = [
   [4, 2020, 'annotation', 'title description', STRING],
   [4, 4, 'annotation', 'id', STRING],
   [6, 7, 'annotation', '$id', STRING],
@@ -121,7 +127,7 @@ export function readKeywords(node: SchemaNode, source: JsonObject, read: ReadChi
 }
 
 /** Whether a keyword is skipped because of the keywords next to it. */
-function hasNoEffect(keyword: string, source: JsonObject, draft: Draft): boolean {
+function hasNoEffect(keyword: string, source: JsonObject, draft: JsonSchemaDraft): boolean {
   if (draft < 2019) return source.has('$ref') && keyword !== 'title' && keyword !== 'description'
   if (keyword === 'then' || keyword === 'else') return !source.has('if')
   if (keyword.endsWith('Contains')) return !source.has('contains')

@@ -2,7 +2,7 @@ import { lazyPackage } from '../../../../src/base/lazy-package.ts'
 import { isJsonMap, type JsonValue } from './json-document.ts'
 
 /** Later drafts have larger numbers. */
-export type Draft = 4 | 6 | 7 | 2019 | 2020
+export type JsonSchemaDraft = 4 | 6 | 7 | 2019 | 2020
 
 const SITE = /^https?:\/\/json-schema\.org\//
 const DYNAMIC_REFERENCE = /"\$(?:dynamic|recursive)Ref":"#\w*"/g
@@ -30,9 +30,9 @@ function metaSchemaPathOf(document: JsonValue): string {
 }
 
 /** Returns null if `$schema` is absent or unknown. */
-export function findDraft(document: JsonValue): Draft | null {
+export function findDraft(document: JsonValue): JsonSchemaDraft | null {
   const match = /^draft[-/](0[467]|2019|2020)\b/.exec(metaSchemaPathOf(document))
-  return match === null ? null : (Number(match[1]) as Draft)
+  return match === null ? null : (Number(match[1]) as JsonSchemaDraft)
 }
 
 /** Whether `$schema` is the URI without a version, which Confluent reads as draft 04. */

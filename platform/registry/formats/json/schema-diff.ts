@@ -1,6 +1,6 @@
 import { InvalidSchemaError } from '../schema-format.ts'
 import { compareArrays, compareObjects, type PairReport } from './content-model-diff.ts'
-import { LENIENT_CHANGES, type Difference } from './differences.ts'
+import { LENIENT_CHANGES, type SchemaDifference } from './differences.ts'
 import { isArray } from './json-document.ts'
 import { compareKeywords } from './keyword-diff.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -12,9 +12,9 @@ const MAX_STEPS = 300_000
 const MAX_DEPTH = 400
 /** A definition that is used many times repeats its differences under each path. */
 const MAX_DIFFERENCES = 100
-const COMPATIBLE: readonly Difference[] = []
+const COMPATIBLE: readonly SchemaDifference[] = []
 
-type PairMap = Map<Shape, Map<Shape, readonly Difference[] | 'pending'>>
+type PairMap = Map<Shape, Map<Shape, readonly SchemaDifference[] | 'pending'>>
 
 /**
  * Returns the changes from `writer` to `reader` that Confluent's registry rejects. Throws
@@ -24,7 +24,7 @@ export function findDifferences(
   writer: SchemaNode,
   reader: SchemaNode,
   isLenient: boolean,
-): readonly Difference[] {
+): readonly SchemaDifference[] {
   return new SchemaDiff(isLenient).run(shapeOf(writer), shapeOf(reader))
 }
 
@@ -42,7 +42,7 @@ class SchemaDiff {
   }
 
   /** A wrong assumption can hide a difference, so a pass that accepts the pair must confirm it. */
-  run(writer: Shape, reader: Shape): readonly Difference[] {
+  run(writer: Shape, reader: Shape): readonly SchemaDifference[] {
     for (;;) {
       const differences = this.#compare(writer, reader)
       const holds = ([a, b]: readonly [Shape, Shape]): boolean =>
@@ -57,7 +57,7 @@ class SchemaDiff {
     }
   }
 
-  #compare(writer: Shape, reader: Shape): readonly Difference[] {
+  #compare(writer: Shape, reader: Shape): readonly SchemaDifference[] {
     this.#budget.spend()
     const row = rowOf(this.#results, writer)
     const known = row.get(reader)
@@ -69,7 +69,7 @@ class SchemaDiff {
     }
     if (known !== undefined) return known
     row.set(reader, 'pending')
-    const differences: Difference[] = []
+    const differences: SchemaDifference[] = []
     this.#enter()
     this.#compareShapes(this.#createReport(differences), writer, reader)
     this.#depth -= 1
@@ -82,7 +82,7 @@ class SchemaDiff {
     if (this.#depth > MAX_DEPTH) failOnLimit(`it is more than ${MAX_DEPTH} levels deep`)
   }
 
-  #createReport(differences: Difference[]): PairReport {
+  #createReport(differences: SchemaDifference[]): PairReport {
     const add = (type: string, path: string): void => {
       if (this.#isLenient && LENIENT_CHANGES.has(type)) return
       if (differences.length < MAX_DIFFERENCES) differences.push({ type, path })
@@ -182,8 +182,8 @@ class SchemaDiff {
   }
 }
 
-function rowOf(pairs: PairMap, writer: Shape): Map<Shape, readonly Difference[] | 'pending'> {
-  const row = pairs.get(writer) ?? new Map<Shape, readonly Difference[] | 'pending'>()
+function rowOf(pairs: PairMap, writer: Shape): Map<Shape, readonly SchemaDifference[] | 'pending'> {
+  const row = pairs.get(writer) ?? new Map<Shape, readonly SchemaDifference[] | 'pending'>()
   pairs.set(writer, row)
   return row
 }

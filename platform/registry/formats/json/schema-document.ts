@@ -3,7 +3,7 @@ import { InvalidDataError } from '../schema-format.ts'
 import { isArray, isJsonMap, parseDocument } from './json-document.ts'
 import type { JsonObject, JsonValue } from './json-document.ts'
 import { roleOf } from './keyword-reader.ts'
-import type { Draft } from './meta-schemas.ts'
+import type { JsonSchemaDraft } from './meta-schemas.ts'
 import { failAt } from './schema-node.ts'
 
 /** The base URI of a schema without `$id`. */
@@ -13,7 +13,7 @@ const MAX_URI_LENGTH = 1000
 const TOKEN = /"[^"\\]*(?:\\[^][^"\\]*)*"?|[{}]|NaN/g
 
 /** A value in a document. */
-export interface Part {
+export interface DocumentPart {
   readonly source: JsonValue
   /** The document name and JSON pointer, for error messages. */
   readonly location: string
@@ -40,16 +40,16 @@ export function parseSchemaText(name: string, text: string): JsonValue {
 }
 
 export class SchemaDocument {
-  readonly root: Part
-  readonly draft: Draft
+  readonly root: DocumentPart
+  readonly draft: JsonSchemaDraft
   readonly #uri: string
   /** By `$id` and by anchor. Documents do not share them. */
-  readonly #identified = new Map<string, Part>()
+  readonly #identified = new Map<string, DocumentPart>()
   readonly #bases = new Map<JsonValue, string>()
   /** The values of other keywords, whose IDs must not hide those of real subschemas. */
   readonly #deferred: (readonly [JsonValue, location: string, base: string])[] = []
 
-  constructor(name: string, uri: string, source: JsonValue, draft: Draft) {
+  constructor(name: string, uri: string, source: JsonValue, draft: JsonSchemaDraft) {
     this.root = { source, location: `${name}#`, document: this }
     this.draft = draft
     this.#uri = this.#shorten(uri)
@@ -67,11 +67,11 @@ export class SchemaDocument {
     return this.#bases.get(source) ?? this.#uri
   }
 
-  findResource(uri: string): Part | undefined {
+  findResource(uri: string): DocumentPart | undefined {
     return this.#identified.get(uri)
   }
 
-  findFragment(resource: Part, fragment: string): Part | undefined {
+  findFragment(resource: DocumentPart, fragment: string): DocumentPart | undefined {
     if (fragment === '') return resource
     const decoded = decode(fragment)
     const named = this.#identified.get(`${this.baseOf(resource.source)}#${decoded}`)

@@ -1,14 +1,14 @@
 import { InvalidSchemaError, MAX_SCHEMA_DEPTH, type ImportedSchema } from '../schema-format.ts'
 import { isJsonMap, type JsonObject, type JsonValue } from './json-document.ts'
 import { readKeywords } from './keyword-reader.ts'
-import { findDraft, findMetaSchema, isUnversioned, type Draft } from './meta-schemas.ts'
+import { findDraft, findMetaSchema, isUnversioned, type JsonSchemaDraft } from './meta-schemas.ts'
 import {
   DEFAULT_BASE,
   parseSchemaText,
   resolveUri,
   SchemaDocument,
   splitFragment,
-  type Part,
+  type DocumentPart,
 } from './schema-document.ts'
 import { failAt, SchemaNode } from './schema-node.ts'
 
@@ -33,7 +33,7 @@ class SchemaLoader {
   readonly #documents = new Map<string, SchemaDocument>()
   readonly #loaded = new Map<JsonObject, readonly [SchemaNode, SchemaDocument]>()
 
-  constructor(source: JsonValue, draft: Draft, imports: readonly ImportedSchema[]) {
+  constructor(source: JsonValue, draft: JsonSchemaDraft, imports: readonly ImportedSchema[]) {
     this.#main = new SchemaDocument('', DEFAULT_BASE, source, draft)
     this.#base = this.#main.baseOf(source)
     this.#imports = new Map(imports.map((each) => [each.name.replace(/#$/, ''), each]))
@@ -60,7 +60,7 @@ class SchemaLoader {
     return root
   }
 
-  #read({ source, location, document }: Part, depth = 0): SchemaNode {
+  #read({ source, location, document }: DocumentPart, depth = 0): SchemaNode {
     if (depth > MAX_SCHEMA_DEPTH) failAt('#', `is nested more than ${MAX_SCHEMA_DEPTH} levels deep`)
     if (typeof source === 'boolean') return new SchemaNode(source, location, document.draft)
     if (!isJsonMap(source)) failAt(location, 'must be an object or a boolean')
@@ -81,7 +81,7 @@ class SchemaLoader {
     return node
   }
 
-  #resolve(reference: string, from: SchemaNode, document: SchemaDocument): Part {
+  #resolve(reference: string, from: SchemaNode, document: SchemaDocument): DocumentPart {
     const [name, fragment] = splitFragment(reference)
     const uri = resolveUri(name, document.baseOf(from.source))
     const resource = document.findResource(uri) ?? this.#import(name) ?? this.#import(uri)
@@ -99,7 +99,7 @@ class SchemaLoader {
   }
 
   /** Returns the root of a referenced schema or of a meta-schema. */
-  #import(key: string): Part | undefined {
+  #import(key: string): DocumentPart | undefined {
     const imported = this.#imports.get(key)
     const name = imported?.name ?? key
     const known = this.#documents.get(name)

@@ -1,7 +1,7 @@
 import { ExactNumber } from '../../../../src/base/exact-json.ts'
 import { InvalidSchemaError } from '../schema-format.ts'
 import { isArray, type JsonObject, type JsonValue } from './json-document.ts'
-import type { Draft } from './meta-schemas.ts'
+import type { JsonSchemaDraft } from './meta-schemas.ts'
 
 export function failAt(location: string, problem: string): never {
   throw new InvalidSchemaError(`Invalid JSON Schema: ${location} ${problem}`)
@@ -17,7 +17,7 @@ export class SchemaNode {
   readonly source: JsonObject | boolean
   /** The document name and JSON pointer, for error messages. */
   readonly location: string
-  readonly draft: Draft
+  readonly draft: JsonSchemaDraft
   /** The validation keywords that contain no schema. */
   readonly assertions = new Map<string, JsonValue>()
   /** Keywords with one schema, such as `items`. */
@@ -29,7 +29,7 @@ export class SchemaNode {
   /** The targets of `$ref`, `$recursiveRef` and `$dynamicRef`. */
   readonly targets: SchemaNode[] = []
 
-  constructor(source: JsonObject | boolean, location: string, draft: Draft) {
+  constructor(source: JsonObject | boolean, location: string, draft: JsonSchemaDraft) {
     this.source = source
     this.location = location
     this.draft = draft

@@ -7,9 +7,9 @@ import {
 import {
   mapFieldsOf,
   messageOf,
-  type Container,
-  type Field,
-  type Message,
+  type ProtoContainer,
+  type ProtoField,
+  type ProtoMessage,
   type Oneof,
   type ProtoFile,
   type ScalarType,
@@ -72,7 +72,7 @@ class Comparison {
   readonly #options: CompatibilityOptions
   readonly #found: Incompatibility[] = []
   /** The verdict for each pair. A pair that is still being compared counts as compatible. */
-  readonly #verdicts = new Map<Message, Map<Message, boolean>>()
+  readonly #verdicts = new Map<ProtoMessage, Map<ProtoMessage, boolean>>()
   #depth = 0
 
   constructor(reader: ProtoFile, writer: ProtoFile, options: CompatibilityOptions) {
@@ -97,7 +97,7 @@ class Comparison {
     this.#found.push({ errorType, description })
   }
 
-  #compareNested(reader: Container, writer: Container): void {
+  #compareNested(reader: ProtoContainer, writer: ProtoContainer): void {
     const messages = new Map(reader.messages.map((message) => [message.name, message]))
     for (const written of writer.messages) {
       if (written.mapEntry !== null) continue
@@ -108,8 +108,8 @@ class Comparison {
   }
 
   /** Returns whether the messages are compatible. */
-  #compareMessages(reader: Message, writer: Message): boolean {
-    const verdicts = this.#verdicts.get(writer) ?? new Map<Message, boolean>()
+  #compareMessages(reader: ProtoMessage, writer: ProtoMessage): boolean {
+    const verdicts = this.#verdicts.get(writer) ?? new Map<ProtoMessage, boolean>()
     const known = reader === writer || verdicts.get(reader)
     if (known !== undefined) return known
     this.#verdicts.set(writer, verdicts.set(reader, true))
@@ -129,7 +129,7 @@ class Comparison {
   }
 
   /** Fields that the writer can set together must not exclude each other for the reader. */
-  #checkOneof(oneof: Oneof, writer: Message): void {
+  #checkOneof(oneof: Oneof, writer: ProtoMessage): void {
     const written = oneof.fields.flatMap(({ number }) => writer.fieldsByNumber.get(number) ?? [])
     if (new Set(written.map((field) => field.oneof ?? field)).size <= 1) return
     const independent = written.filter((field) => field.oneof === null).length
@@ -138,9 +138,9 @@ class Comparison {
     this.#report(errorType, `${pathOf(writer)}/${oneof.name}`)
   }
 
-  #compareFields(reader: Message, writer: Message): void {
+  #compareFields(reader: ProtoMessage, writer: ProtoMessage): void {
     const path = pathOf(writer)
-    const pathTo = ({ oneof, number }: Field): string =>
+    const pathTo = ({ oneof, number }: ProtoField): string =>
       `${path}/${oneof === null ? '' : `${oneof.name}/`}${number}`
     const names = new Set(reader.oneofs.map(({ name }) => name))
     const surviving = new Set(
@@ -163,7 +163,7 @@ class Comparison {
     }
   }
 
-  #compareTypes(reader: Field, writer: Field, path: string): void {
+  #compareTypes(reader: ProtoField, writer: ProtoField, path: string): void {
     const [readMap, writtenMap] = [mapFieldsOf(reader), mapFieldsOf(writer)]
     const [read, written] = [messageOf(reader), messageOf(writer)]
     if (readMap !== null && writtenMap !== null) {
@@ -191,10 +191,10 @@ class Comparison {
 }
 
 /** The name without the package, such as `Order/Line`. */
-function pathOf({ fullName, file }: Message): string {
+function pathOf({ fullName, file }: ProtoMessage): string {
   return fullName.slice(file.fullName === '' ? 0 : file.fullName.length + 1).replaceAll('.', '/')
 }
 
-function groupOf({ type }: Field): string {
+function groupOf({ type }: ProtoField): string {
   return (typeof type === 'string' ? SCALAR_GROUPS[type] : undefined) ?? 'varint'
 }

@@ -24,16 +24,16 @@ import {
   excerpt,
   findFlag,
   SCALAR_TYPES,
-  type Container,
+  type ProtoContainer,
   type Enum,
-  type Field,
+  type ProtoField,
   type Label,
-  type Message,
+  type ProtoMessage,
   type Oneof,
   type OptionValue,
   type ProtoFile,
   type Reserved,
-  type Service,
+  type ProtoService,
 } from './model.ts'
 import type { OptionCodec } from './option-codec.ts'
 import { toPlain } from './plain-values.ts'
@@ -76,7 +76,10 @@ class DescriptorReader {
     return file
   }
 
-  #readEnumsAndExtensions(parent: Container, descriptor: FileDescriptor | MessageDescriptor): void {
+  #readEnumsAndExtensions(
+    parent: ProtoContainer,
+    descriptor: FileDescriptor | MessageDescriptor,
+  ): void {
     for (const type of descriptor.enum_type) parent.enums.push(this.#readEnum(type))
     for (const [typeName, group] of Map.groupBy(
       descriptor.extension,
@@ -87,7 +90,7 @@ class DescriptorReader {
     }
   }
 
-  #readMessage(descriptor: MessageDescriptor, depth: number): Message {
+  #readMessage(descriptor: MessageDescriptor, depth: number): ProtoMessage {
     checkSchemaDepth(depth)
     const oneofs = descriptor.oneof_decl.map(({ name = '', options }): Oneof => {
       return { name, fields: [], options: this.#options.decode('Oneof', options) }
@@ -101,7 +104,7 @@ class DescriptorReader {
         return this.#readField(field, oneof)
       throw new InvalidSchemaError(`Field ${excerpt(field.name ?? '')} has an invalid oneof_index`)
     })
-    const message: Message = {
+    const message: ProtoMessage = {
       ...createMessage(descriptor.name ?? '', this.#file),
       visibility: VISIBILITIES[descriptor.visibility ?? 0] ?? null,
       fields,
@@ -119,7 +122,7 @@ class DescriptorReader {
     return message
   }
 
-  #readField(descriptor: FieldDescriptor, oneof: Oneof | null): Field {
+  #readField(descriptor: FieldDescriptor, oneof: Oneof | null): ProtoField {
     const { name = '', number = 0, type, json_name: jsonName, default_value: text } = descriptor
     const isGroup = type === TYPE_NUMBERS.group
     const fullName = SCALAR_NAMES.get(type) ?? descriptor.type_name ?? ''
@@ -151,7 +154,7 @@ class DescriptorReader {
     }
   }
 
-  #readService({ name = '', options, method: methods }: ServiceDescriptor): Service {
+  #readService({ name = '', options, method: methods }: ServiceDescriptor): ProtoService {
     return {
       name,
       options: this.#options.decode('Service', options),
@@ -184,7 +187,7 @@ function readSyntax({ syntax = '', edition }: FileDescriptor): ProtoFile['syntax
 }
 
 /** Marks the message of each group, which the text declares inside its field. */
-function markGroups(parent: Container, fields: readonly Field[]): void {
+function markGroups(parent: ProtoContainer, fields: readonly ProtoField[]): void {
   const messages = new Map(parent.messages.map((message) => [message.name, message]))
   for (const field of [...fields, ...parent.extends.flatMap((extend) => extend.fields)]) {
     if (!field.isGroup) continue

@@ -2,7 +2,7 @@
 // the file's imports.
 import { DESCRIPTOR_PATH, linkBuiltinText } from './builtin-files.ts'
 import { BUILTIN_SOURCES } from './builtin-sources.ts'
-import type { Message } from './model.ts'
+import type { ProtoMessage } from './model.ts'
 
 export interface NamedDescriptor {
   readonly name?: string
@@ -74,13 +74,13 @@ export const TYPE_NUMBERS = { group: 10, message: 11, enum: 14 } as const
 /** In the order of `SymbolVisibility`. */
 export const VISIBILITIES = [null, 'local', 'export'] as const
 
-let fileDescriptor: Message | undefined
+let fileDescriptor: ProtoMessage | undefined
 
-export function fileDescriptorType(): Message {
+export function fileDescriptorType(): ProtoMessage {
   fileDescriptor ??= linkBuiltinText(
     (BUILTIN_SOURCES.get(DESCRIPTOR_PATH) as string)
       .replaceAll(/\w+Options options/g, 'bytes options')
       .replaceAll(/(?:Label|Type|SymbolVisibility) (label|type|visibility) =/g, 'int32 $1 ='),
-  ).messages.find(({ name }) => name === 'FileDescriptorProto') as Message
+  ).messages.find(({ name }) => name === 'FileDescriptorProto') as ProtoMessage
   return fileDescriptor
 }

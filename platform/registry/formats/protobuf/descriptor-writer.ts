@@ -20,14 +20,14 @@ import {
   MAX_ENUM_NUMBER,
   SCALAR_TYPES,
   visibleFiles,
-  type Container,
+  type ProtoContainer,
   type Enum,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type Option,
   type ProtoFile,
   type Reserved,
-  type Service,
+  type ProtoService,
 } from './model.ts'
 import { OptionCodec, type OptionKind } from './option-codec.ts'
 import { PLAIN_READER } from './plain-values.ts'
@@ -88,7 +88,7 @@ class DescriptorWriter {
     return bytes.length === 0 ? undefined : bytes
   }
 
-  #describeMessage(message: Message): MessageDescriptor {
+  #describeMessage(message: ProtoMessage): MessageDescriptor {
     // Descriptor pools reject an empty oneof.
     const declared = message.oneofs.filter(({ fields }) => fields.length > 0)
     const oneofs: NamedDescriptor[] = declared.map(({ name, options }) => {
@@ -131,7 +131,7 @@ class DescriptorWriter {
     }
   }
 
-  #describeExtensions(container: Container): FieldDescriptor[] {
+  #describeExtensions(container: ProtoContainer): FieldDescriptor[] {
     return container.extends.flatMap(({ extendee, fields }) =>
       fields.map((field) => ({
         ...this.#describeField(field),
@@ -140,7 +140,7 @@ class DescriptorWriter {
     )
   }
 
-  #describeField(field: Field): FieldDescriptor {
+  #describeField(field: ProtoField): FieldDescriptor {
     const { name, number, label, type, options } = field
     // Confluent's converter writes defaults into proto3 files, but descriptor pools reject them.
     const hasDefault = !this.#isProto3 && findOption(options, 'default') !== null
@@ -173,7 +173,7 @@ class DescriptorWriter {
     }
   }
 
-  #describeService(service: Service): ServiceDescriptor {
+  #describeService(service: ProtoService): ServiceDescriptor {
     return {
       name: service.name,
       options: this.#encode('Service', service.options, this.#file),
@@ -199,7 +199,7 @@ function describeReserved(statements: readonly Reserved[], endOffset: number): R
   }
 }
 
-function describeDefault(field: Field): string {
+function describeDefault(field: ProtoField): string {
   const value = defaultOf(field)
   if (typeof value === 'object') return escapeBytes(value, true)
   const literal = toLiteral(field.type, value)

@@ -11,8 +11,8 @@ export {
   MAX_FIELD_NUMBER,
   messageOf,
   type Enum,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type Oneof,
   type ScalarType,
 } from './model.ts'

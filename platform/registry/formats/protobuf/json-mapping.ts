@@ -11,7 +11,14 @@ import { InvalidDataError } from '../schema-format.ts'
 import { isWrapperName } from './builtin-sources.ts'
 import { STRING_FORMS } from './json-strings.ts'
 import type { Linker } from './linker.ts'
-import { excerpt, fieldOf, isBuiltin, messageOf, type Field, type Message } from './model.ts'
+import {
+  excerpt,
+  fieldOf,
+  isBuiltin,
+  messageOf,
+  type ProtoField,
+  type ProtoMessage,
+} from './model.ts'
 import { convertField, entriesOf, invalidValue, ValueReader } from './plain-values.ts'
 import { nameOrValue, type Scalar } from './scalars.ts'
 import {
@@ -38,7 +45,7 @@ const VALUE_FIELDS: Readonly<Record<string, number>> = {
 const NUMBER = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/
 
 /** Throws `InvalidDataError`. */
-export function parseJsonMessage(types: Linker, message: Message, text: string): WireMessage {
+export function parseJsonMessage(types: Linker, message: ProtoMessage, text: string): WireMessage {
   const violation = findJsonLimitViolation(text)
   if (violation !== null) throw new InvalidDataError(`Invalid JSON: ${violation}`)
   let json: unknown
@@ -52,17 +59,17 @@ export function parseJsonMessage(types: Linker, message: Message, text: string):
 }
 
 /** Throws `InvalidDataError`. */
-export function printJsonMessage(types: Linker, message: Message, bytes: Buffer): string {
+export function printJsonMessage(types: Linker, message: ProtoMessage, bytes: Buffer): string {
   return printRecordJson(new JsonWriter(types).decode(message, bytes, 0))
 }
 
 /** See `ParsedSchema.skim`. Throws `InvalidDataError`. */
-export function skimMessage(types: Linker, message: Message, bytes: Buffer): string {
+export function skimMessage(types: Linker, message: ProtoMessage, bytes: Buffer): string {
   return new JsonWriter(types).skim(message, decodeMessage(message, bytes, new FieldBudget(), true))
 }
 
 /** Whether the JSON of a message is that of its only field. */
-function isTransparent({ fullName }: Message): boolean {
+function isTransparent({ fullName }: ProtoMessage): boolean {
   return (
     isWrapperName(fullName) ||
     fullName === 'google.protobuf.Struct' ||
@@ -71,7 +78,7 @@ function isTransparent({ fullName }: Message): boolean {
 }
 
 /** Whether an Any holds the message under `value`, because it has no ordinary fields in JSON. */
-function isSpecial(message: Message): boolean {
+function isSpecial(message: ProtoMessage): boolean {
   const { fullName } = message
   return (
     isTransparent(message) || STRING_FORMS.has(fullName) || fullName === ANY || fullName === VALUE
@@ -79,19 +86,20 @@ function isSpecial(message: Message): boolean {
 }
 
 const isAmbiguous = cacheByIdentity(
-  ({ fields }: Message) => new Set(fields.map(({ jsonName }) => jsonName)).size < fields.length,
+  ({ fields }: ProtoMessage) =>
+    new Set(fields.map(({ jsonName }) => jsonName)).size < fields.length,
 )
 
 /** If two fields share a JSON name, the message uses its field names, so that no value is lost. */
-function jsonKeyOf(message: Message, field: Field): string {
+function jsonKeyOf(message: ProtoMessage, field: ProtoField): string {
   return isAmbiguous(message) ? field.name : field.jsonName
 }
 
-function hasType({ type }: Field, fullName: string): boolean {
+function hasType({ type }: ProtoField, fullName: string): boolean {
   return typeof type === 'object' && type.fullName === fullName
 }
 
-function resolveTypeUrl(types: Linker, url: string): Message {
+function resolveTypeUrl(types: Linker, url: string): ProtoMessage {
   const message = types.findMessage(url.slice(url.lastIndexOf('/') + 1))
   if (message !== null) return message
   throw new InvalidDataError(
@@ -101,14 +109,19 @@ function resolveTypeUrl(types: Linker, url: string): Message {
 
 class JsonReader extends ValueReader {
   readonly #types: Linker
-  readonly #fieldsByJsonName = new Map<Message, ReadonlyMap<string, Field>>()
+  readonly #fieldsByJsonName = new Map<ProtoMessage, ReadonlyMap<string, ProtoField>>()
 
   constructor(types: Linker) {
     super()
     this.#types = types
   }
 
-  override readMessage(message: Message, input: unknown, path: string, depth: number): WireMessage {
+  override readMessage(
+    message: ProtoMessage,
+    input: unknown,
+    path: string,
+    depth: number,
+  ): WireMessage {
     checkValueDepth(depth)
     const readAs = (number: number): WireMessage =>
       new Map([[number, this.readField(fieldOf(message, number), input, path, depth)]])
@@ -127,7 +140,7 @@ class JsonReader extends ValueReader {
     return values
   }
 
-  protected override findField(message: Message, name: string): Field | undefined {
+  protected override findField(message: ProtoMessage, name: string): ProtoField | undefined {
     const fields =
       this.#fieldsByJsonName.get(message) ??
       new Map(message.fields.map((field) => [jsonKeyOf(message, field), field]))
@@ -135,13 +148,13 @@ class JsonReader extends ValueReader {
     return fields.get(name) ?? super.findField(message, name)
   }
 
-  protected override isUnset(field: Field, value: unknown): boolean {
+  protected override isUnset(field: ProtoField, value: unknown): boolean {
     const acceptsNull =
       field.label !== 'repeated' && (hasType(field, VALUE) || hasType(field, NULL_VALUE))
     return !acceptsNull && super.isUnset(field, value)
   }
 
-  protected override readScalar(field: Field, value: unknown, path: string): Scalar {
+  protected override readScalar(field: ProtoField, value: unknown, path: string): Scalar {
     if (value === null && hasType(field, NULL_VALUE)) return 0
     return super.readScalar(
       field,
@@ -166,7 +179,7 @@ class JsonReader extends ValueReader {
 }
 
 /** Any scalar may be written as a string. Returns the text itself if it does not fit the type. */
-function parseString({ type }: Field, text: string): unknown {
+function parseString({ type }: ProtoField, text: string): unknown {
   if (type === 'string') return text
   if (type === 'bytes') return /^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : text
   if (type === 'bool') return text === 'true' || text === 'false' ? text === 'true' : text
@@ -176,7 +189,7 @@ function parseString({ type }: Field, text: string): unknown {
   return isNumber ? Number(text) : text
 }
 
-const namesAndDefaults = new WeakMap<Message, string>()
+const namesAndDefaults = new WeakMap<ProtoMessage, string>()
 
 class JsonWriter {
   readonly #types: Linker
@@ -186,11 +199,11 @@ class JsonWriter {
     this.#types = types
   }
 
-  decode(message: Message, bytes: Buffer, depth: number): unknown {
+  decode(message: ProtoMessage, bytes: Buffer, depth: number): unknown {
     return this.#writeMessage(message, decodeMessage(message, bytes, this.#budget), depth)
   }
 
-  skim(message: Message, values: WireMessage): string {
+  skim(message: ProtoMessage, values: WireMessage): string {
     if (isBuiltin(message)) return printRecordJson(this.#writeMessage(message, values, 0))
 
     let text = namesAndDefaults.get(message) ?? this.#skimDefaults(message)
@@ -200,7 +213,7 @@ class JsonWriter {
     return text
   }
 
-  #skimDefaults(message: Message): string {
+  #skimDefaults(message: ProtoMessage): string {
     const words = message.fields.flatMap((field) => {
       // Only a map shows an absent message, and the default of a recursive one has no end.
       const hasDefault = message.mapEntry !== null || messageOf(field) === null
@@ -213,7 +226,7 @@ class JsonWriter {
     return text
   }
 
-  #skimValue(field: Field, value: WireValue): string {
+  #skimValue(field: ProtoField, value: WireValue): string {
     if (Array.isArray(value)) return value.map((item) => this.#skimValue(field, item)).join()
 
     const message = messageOf(field)
@@ -221,9 +234,9 @@ class JsonWriter {
     return Object.is(value, -0) ? '-0' : String(this.#writeItem(field, value, 0))
   }
 
-  #writeMessage(message: Message, values: WireMessage, depth: number): unknown {
+  #writeMessage(message: ProtoMessage, values: WireMessage, depth: number): unknown {
     checkValueDepth(depth)
-    const write = (field: Field): unknown =>
+    const write = (field: ProtoField): unknown =>
       convertField(field, valueOrDefault(values, field), (inner, item) =>
         this.#writeItem(inner, item, depth),
       )
@@ -234,7 +247,7 @@ class JsonWriter {
     if (text === null) throw new InvalidDataError(`A ${message.fullName} is out of range`)
     if (text !== undefined) return text
     // Java's printer includes the defaults of proto2 optional fields as well.
-    const showsDefault = (field: Field): boolean =>
+    const showsDefault = (field: ProtoField): boolean =>
       !field.hasPresence ||
       ((message.file.syntax ?? 'proto2') === 'proto2' &&
         field.oneof === null &&
@@ -245,7 +258,7 @@ class JsonWriter {
     return Object.fromEntries(fields.map((field) => [jsonKeyOf(message, field), write(field)]))
   }
 
-  #writeItem(field: Field, value: WireValue, depth: number): unknown {
+  #writeItem(field: ProtoField, value: WireValue, depth: number): unknown {
     const { type } = field
     const message = messageOf(field)
     if (message !== null) return this.#writeMessage(message, value as WireMessage, depth + 1)

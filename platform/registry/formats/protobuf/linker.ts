@@ -14,10 +14,10 @@ import {
   messageOf,
   missingImports,
   visibleFiles,
-  type Container,
+  type ProtoContainer,
   type Enum,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type ProtoFile,
 } from './model.ts'
 
@@ -28,14 +28,14 @@ const LABELS = { EXPLICIT: 'optional', IMPLICIT: null, LEGACY_REQUIRED: 'require
 interface Scope {
   readonly fullName: string
   readonly parent: Scope | null
-  readonly definition: Message | Enum | 'package' | 'other'
+  readonly definition: ProtoMessage | Enum | 'package' | 'other'
   members: Map<string, Scope> | null
 }
 
 /** Resolves the type names of a set of files. Its methods throw `InvalidSchemaError`. */
 export class Linker {
   readonly #root: Scope = { fullName: '', parent: null, definition: 'package', members: null }
-  readonly #scopes = new Map<Container, Scope>()
+  readonly #scopes = new Map<ProtoContainer, Scope>()
   #visible: ReadonlySet<ProtoFile> = new Set()
 
   /** Adds the names of a file, after those of its dependencies. */
@@ -66,12 +66,12 @@ export class Linker {
   }
 
   /** Finds a message in any of the files by its full name. */
-  findMessage(fullName: string): Message | null {
+  findMessage(fullName: string): ProtoMessage | null {
     const type = findType(this.#root, fullName.split('.'))
     return type?.kind === 'message' ? type : null
   }
 
-  #declareMembers(container: Container, scope: Scope): void {
+  #declareMembers(container: ProtoContainer, scope: Scope): void {
     this.#scopes.set(container, scope)
     for (const message of container.messages) {
       const inner = define(scope, message.name, message)
@@ -99,7 +99,7 @@ export class Linker {
     }
   }
 
-  #linkMembers(container: Container, file: ProtoFile): void {
+  #linkMembers(container: ProtoContainer, file: ProtoFile): void {
     for (const message of container.messages) {
       markMapEntries(message)
       for (const field of message.fields) {
@@ -119,7 +119,7 @@ export class Linker {
     }
   }
 
-  #linkField(field: Field, container: Container, file: ProtoFile): void {
+  #linkField(field: ProtoField, container: ProtoContainer, file: ProtoFile): void {
     const { typeName, options } = field
     field.type = isScalarType(typeName) ? typeName : this.#resolve(typeName, container)
     const jsonName = findOption(options, 'json_name')
@@ -140,13 +140,13 @@ export class Linker {
     field.verifiesUtf8 = features.utf8_validation === 'VERIFY'
   }
 
-  #resolveMessage(name: string, container: Container): Message {
+  #resolveMessage(name: string, container: ProtoContainer): ProtoMessage {
     const type = this.#resolve(name, container)
     if (type.kind === 'message') return type
     throw new InvalidSchemaError(`Expected a message, but ${type.fullName} is an enum`)
   }
 
-  #resolve(name: string, container: Container): Message | Enum {
+  #resolve(name: string, container: ProtoContainer): ProtoMessage | Enum {
     const parts = name.replace(/^\./, '').split('.')
     const start = name.startsWith('.') ? this.#root : (this.#scopes.get(container) ?? null)
     let isHidden = false
@@ -167,7 +167,7 @@ export class Linker {
 }
 
 /** A message with the option `map_entry` stays an ordinary one unless it is named after its field. */
-function markMapEntries({ messages, fields }: Message): void {
+function markMapEntries({ messages, fields }: ProtoMessage): void {
   const candidates = messages.filter(({ options }) => findFlag(options, 'map_entry') === true)
   if (candidates.length === 0) return
   const names = new Set(fields.map(({ name }) => mapEntryName(name)))
@@ -189,7 +189,7 @@ function define(parent: Scope, name: string, definition: Scope['definition']): S
   return scope
 }
 
-function findType(start: Scope, parts: readonly string[]): Message | Enum | null {
+function findType(start: Scope, parts: readonly string[]): ProtoMessage | Enum | null {
   let scope = start
   for (const part of parts) {
     const member = scope.members?.get(part)

@@ -43,7 +43,7 @@ export interface Option {
   readonly value: OptionValue
 }
 
-export interface Field {
+export interface ProtoField {
   readonly name: string
   readonly number: number
   /** In an edition, the linker derives `optional` and `required` from the features. */
@@ -55,7 +55,7 @@ export interface Field {
   readonly options: readonly Option[]
   fullName: string
   jsonName: string
-  type: ScalarType | Message | Enum
+  type: ScalarType | ProtoMessage | Enum
   /** Whether an unset field can be distinguished from one that has its default value. */
   hasPresence: boolean
   isPacked: boolean
@@ -68,21 +68,21 @@ export interface Field {
 
 export interface Oneof {
   readonly name: string
-  readonly fields: Field[]
+  readonly fields: ProtoField[]
   readonly options: Option[]
 }
 
 export interface Extend {
   readonly typeName: string
-  readonly fields: Field[]
-  extendee: Message | null
+  readonly fields: ProtoField[]
+  extendee: ProtoMessage | null
 }
 
 /** A file or a message. */
-export interface Container {
+export interface ProtoContainer {
   /** The package, for a file. */
   fullName: string
-  readonly messages: Message[]
+  readonly messages: ProtoMessage[]
   readonly enums: Enum[]
   readonly extends: Extend[]
   readonly options: Option[]
@@ -91,14 +91,14 @@ export interface Container {
 /** One `reserved` statement. */
 export type Reserved = readonly (Range | string)[]
 
-export interface Message extends Container {
+export interface ProtoMessage extends ProtoContainer {
   readonly kind: 'message'
   readonly name: string
   readonly file: ProtoFile
   /** Includes the members of oneofs. */
-  readonly fields: Field[]
-  readonly fieldsByNumber: Map<number, Field>
-  readonly fieldsByName: Map<string, Field>
+  readonly fields: ProtoField[]
+  readonly fieldsByNumber: Map<number, ProtoField>
+  readonly fieldsByName: Map<string, ProtoField>
   readonly oneofs: Oneof[]
   readonly reserved: Reserved[]
   readonly extensionRanges: { readonly ranges: readonly Range[]; readonly options: Option[] }[]
@@ -143,22 +143,22 @@ export interface Method {
   readonly options: Option[]
 }
 
-export interface Service {
+export interface ProtoService {
   readonly name: string
   readonly methods: Method[]
   readonly options: Option[]
 }
 
-export interface ProtoFile extends Container {
+export interface ProtoFile extends ProtoContainer {
   /** The syntax or edition. Null if the file does not declare one, which means proto2. */
   syntax: 'proto2' | 'proto3' | '2023' | '2024' | null
   readonly imports: { readonly path: string; readonly modifier: 'public' | 'option' | null }[]
   /** The file of each import, or null if there is no reference with its name. */
   readonly dependencies: (ProtoFile | null)[]
-  readonly services: Service[]
+  readonly services: ProtoService[]
 }
 
-function createContainer(): Container {
+function createContainer(): ProtoContainer {
   return { fullName: '', messages: [], enums: [], extends: [], options: [] }
 }
 
@@ -166,7 +166,7 @@ export function createFile(): ProtoFile {
   return { ...createContainer(), syntax: null, imports: [], dependencies: [], services: [] }
 }
 
-export function createMessage(name: string, file: ProtoFile): Message {
+export function createMessage(name: string, file: ProtoFile): ProtoMessage {
   return {
     ...createContainer(),
     kind: 'message',
@@ -201,13 +201,13 @@ export function createEnum(name: string, file: ProtoFile): Enum {
 }
 
 export function createField(
-  declared: Pick<Field, 'name' | 'number' | 'label' | 'typeName' | 'oneof' | 'options'> & {
+  declared: Pick<ProtoField, 'name' | 'number' | 'label' | 'typeName' | 'oneof' | 'options'> & {
     readonly isGroup?: boolean
   },
-): Field {
+): ProtoField {
   const linked = { fullName: '', jsonName: '', hasPresence: false, isPacked: false }
   const encoding = { isGroup: false, isDelimited: false, verifiesUtf8: false }
-  const field: Field = { ...encoding, ...declared, ...linked, type: 'bytes' }
+  const field: ProtoField = { ...encoding, ...declared, ...linked, type: 'bytes' }
   declared.oneof?.fields.push(field)
   return field
 }
@@ -220,28 +220,30 @@ export function isIdentifier(name: string): boolean {
   return /^[A-Za-z_]\w*$/.test(name)
 }
 
-export function messageOf({ type }: Field): Message | null {
+export function messageOf({ type }: ProtoField): ProtoMessage | null {
   return typeof type === 'object' && type.kind === 'message' ? type : null
 }
 
-export function isBuiltin({ fullName }: Message): boolean {
+export function isBuiltin({ fullName }: ProtoMessage): boolean {
   return fullName.startsWith('google.protobuf.')
 }
 
-export function isPackable(field: Field): boolean {
+export function isPackable(field: ProtoField): boolean {
   const { label, type } = field
   return label === 'repeated' && type !== 'string' && type !== 'bytes' && messageOf(field) === null
 }
 
 /** The key and value fields, if this is a map field. */
-export function mapFieldsOf(field: Field): readonly [key: Field, value: Field] | null {
+export function mapFieldsOf(
+  field: ProtoField,
+): readonly [key: ProtoField, value: ProtoField] | null {
   const entry = messageOf(field)
   if (entry === null || entry.mapEntry === null) return null
   return [fieldOf(entry, 1), fieldOf(entry, 2)]
 }
 
 /** For messages whose layout is known. */
-export function fieldOf(message: Message, number: number): Field {
+export function fieldOf(message: ProtoMessage, number: number): ProtoField {
   const field = message.fieldsByNumber.get(number)
   if (field === undefined)
     throw new InvalidSchemaError(`${message.fullName} has no field ${number}`)
@@ -267,7 +269,7 @@ export function mapEntryName(fieldName: string): string {
 }
 
 /** Lists the messages at every level, each before its nested messages. */
-export function allMessages(container: Container, found: Message[] = []): Message[] {
+export function allMessages(container: ProtoContainer, found: ProtoMessage[] = []): ProtoMessage[] {
   for (const message of container.messages) {
     found.push(message)
     allMessages(message, found)

@@ -6,8 +6,8 @@ import {
   allMessages,
   mapFieldsOf,
   messageOf,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type Option,
   type OptionValue,
   type ProtoFile,
@@ -35,7 +35,7 @@ export type OptionKind =
 /** Knows the standard options, Confluent's, and the custom options that `files` declare. */
 export class OptionCodec {
   readonly #files: readonly ProtoFile[]
-  readonly #types = new Map<OptionKind, Message>()
+  readonly #types = new Map<OptionKind, ProtoMessage>()
 
   constructor(files: Iterable<ProtoFile> = []) {
     this.#files = [...files]
@@ -72,12 +72,12 @@ export class OptionCodec {
   }
 
   /** The options message, with each extension as a field named `(full.name)`. */
-  #typeOf(kind: OptionKind): Message {
+  #typeOf(kind: OptionKind): ProtoMessage {
     const known = this.#types.get(kind)
     if (known !== undefined) return known
     const base = builtinFile(DESCRIPTOR_PATH).messages.find(
       ({ name }) => name === `${kind}Options`,
-    ) as Message
+    ) as ProtoMessage
     const extensions = [builtinFile(META_PATH), ...this.#files]
       .flatMap((file) => [file, ...allMessages(file)])
       .flatMap((container) => container.extends)
@@ -100,7 +100,7 @@ export class OptionCodec {
 let confluentOptions: OptionCodec | undefined
 
 /** The `params` of a field's `(confluent.field_meta)` option. */
-export function fieldParameters({ options, fullName }: Field): ReadonlyMap<string, string> {
+export function fieldParameters({ options, fullName }: ProtoField): ReadonlyMap<string, string> {
   const codec = (confluentOptions ??= new OptionCodec())
   const meta = codec
     .decode('Field', codec.encode('Field', options, fullName).bytes)
@@ -120,7 +120,12 @@ function memberOf(value: OptionValue | undefined, name: string): OptionValue | u
     : undefined
 }
 
-function assignOption(type: Message, values: WireMessage, option: Option, scope: string): boolean {
+function assignOption(
+  type: ProtoMessage,
+  values: WireMessage,
+  option: Option,
+  scope: string,
+): boolean {
   const [first = '', ...members] = option.name.match(/\([^)]*\)|[^.()]+/g) ?? []
   checkSchemaDepth(members.length)
   // `(a).b = 1` is short for `(a) = { b: 1 }`.
@@ -131,7 +136,11 @@ function assignOption(type: Message, values: WireMessage, option: Option, scope:
   return assignField(values, resolveOption(type, first, scope), value)
 }
 
-function resolveOption({ fieldsByName }: Message, name: string, scope: string): Field | undefined {
+function resolveOption(
+  { fieldsByName }: ProtoMessage,
+  name: string,
+  scope: string,
+): ProtoField | undefined {
   if (name.startsWith('(.')) return fieldsByName.get(`(${name.slice(2)}`)
   for (
     let end = name.startsWith('(') ? scope.length : 0;
@@ -144,7 +153,11 @@ function resolveOption({ fieldsByName }: Message, name: string, scope: string): 
   return fieldsByName.get(name)
 }
 
-function assignField(values: WireMessage, field: Field | undefined, literal: OptionValue): boolean {
+function assignField(
+  values: WireMessage,
+  field: ProtoField | undefined,
+  literal: OptionValue,
+): boolean {
   if (field === undefined) return false
   const isRepeated = field.label === 'repeated'
   for (const item of isRepeated && literal.kind === 'list' ? literal.items : [literal]) {
@@ -157,7 +170,7 @@ function assignField(values: WireMessage, field: Field | undefined, literal: Opt
   return true
 }
 
-function toWireValue(field: Field, literal: OptionValue): WireValue | null {
+function toWireValue(field: ProtoField, literal: OptionValue): WireValue | null {
   const type = messageOf(field)
   if (type === null) return parseLiteral(field.type, literal)
   if (literal.kind !== 'message') return null
@@ -168,10 +181,10 @@ function toWireValue(field: Field, literal: OptionValue): WireValue | null {
   return isValid ? values : null
 }
 
-function toMembers(type: Message, values: WireMessage, depth: number): Option[] {
+function toMembers(type: ProtoMessage, values: WireMessage, depth: number): Option[] {
   checkSchemaDepth(depth)
   const members = [...values].map(([number, value]): Option => {
-    const field = type.fieldsByNumber.get(number) as Field
+    const field = type.fieldsByNumber.get(number) as ProtoField
     const items = Array.isArray(value) ? value : [value]
     const key = mapFieldsOf(field)?.[0]
     if (key !== undefined) {

@@ -8,7 +8,14 @@ import {
   ROUNDED_NUMBER,
 } from '../../../../src/base/data-loss.ts'
 import { InvalidDataError } from '../schema-format.ts'
-import { excerpt, mapFieldsOf, messageOf, type Field, type Message, type Oneof } from './model.ts'
+import {
+  excerpt,
+  mapFieldsOf,
+  messageOf,
+  type ProtoField,
+  type ProtoMessage,
+  type Oneof,
+} from './model.ts'
 import { nameOrValue, toScalar, type Scalar } from './scalars.ts'
 import { checkValueDepth, valueOrDefault, type WireMessage, type WireValue } from './wire-codec.ts'
 
@@ -27,7 +34,7 @@ function describe(value: unknown): string {
 }
 
 /** Throws `InvalidDataError` unless the value fits a scalar or enum field. */
-export function requireScalar({ type }: Field, value: unknown, path: string): Scalar {
+export function requireScalar({ type }: ProtoField, value: unknown, path: string): Scalar {
   const scalar = toScalar(type, value)
   if (type === 'float' || type === 'double') reportRoundedInteger(value, type)
   if (type === 'float' && typeof scalar === 'number' && exceedsFloat(scalar))
@@ -37,7 +44,7 @@ export function requireScalar({ type }: Field, value: unknown, path: string): Sc
 }
 
 /** Throws `InvalidDataError` if a required field is missing or a oneof has two values. */
-export function checkPresence(message: Message, values: WireMessage, path: string): void {
+export function checkPresence(message: ProtoMessage, values: WireMessage, path: string): void {
   let members: Map<Oneof, string> | undefined
   for (const { name, number, label, oneof } of message.fields) {
     if (label === 'required' && !values.has(number)) {
@@ -54,7 +61,7 @@ export function checkPresence(message: Message, values: WireMessage, path: strin
 
 /** Validates plain values. The JSON mapping overrides the parts in which it differs. */
 export class ValueReader {
-  readMessage(message: Message, input: unknown, path: string, depth: number): WireMessage {
+  readMessage(message: ProtoMessage, input: unknown, path: string, depth: number): WireMessage {
     checkValueDepth(depth)
     const values: WireMessage = new Map()
     for (const [name, value] of entriesOf(input, path)) {
@@ -72,19 +79,19 @@ export class ValueReader {
     return values
   }
 
-  protected findField(message: Message, name: string): Field | undefined {
+  protected findField(message: ProtoMessage, name: string): ProtoField | undefined {
     return message.fieldsByName.get(name)
   }
 
-  protected isUnset(_field: Field, value: unknown): boolean {
+  protected isUnset(_field: ProtoField, value: unknown): boolean {
     return value === null || value === undefined
   }
 
-  protected readScalar(field: Field, value: unknown, path: string): Scalar {
+  protected readScalar(field: ProtoField, value: unknown, path: string): Scalar {
     return requireScalar(field, value, path)
   }
 
-  protected readField(field: Field, input: unknown, path: string, depth: number): WireValue {
+  protected readField(field: ProtoField, input: unknown, path: string, depth: number): WireValue {
     const map = mapFieldsOf(field)
     if (map !== null) {
       return entriesOf(input, path).map(([key, value]): WireMessage => {
@@ -102,7 +109,7 @@ export class ValueReader {
     )
   }
 
-  #readItem(field: Field, input: unknown, path: string, depth: number): WireValue {
+  #readItem(field: ProtoField, input: unknown, path: string, depth: number): WireValue {
     const message = messageOf(field)
     if (message === null) return this.readScalar(field, input, path)
     return this.readMessage(message, input, path, depth + 1)
@@ -120,14 +127,14 @@ export function entriesOf(input: unknown, path: string): readonly (readonly [unk
 }
 
 /** The keys of an object are strings, whatever the key type of the map is. */
-function parseKey({ type }: Field, key: unknown): unknown {
+function parseKey({ type }: ProtoField, key: unknown): unknown {
   if (typeof key !== 'string' || type === 'string') return key
   if (key === 'true' || key === 'false') return key === 'true'
   return /^-?\d{1,20}$/.test(key) ? BigInt(key) : key
 }
 
 /** Fills in the defaults of fields without presence, and leaves other unset fields out. */
-export function toPlain(message: Message, values: WireMessage): unknown {
+export function toPlain(message: ProtoMessage, values: WireMessage): unknown {
   const fields = message.fields.filter((field) => !field.hasPresence || values.has(field.number))
   // Unlike an assignment, this keeps a field named __proto__ as data.
   return Object.fromEntries(
@@ -138,7 +145,7 @@ export function toPlain(message: Message, values: WireMessage): unknown {
   )
 }
 
-function toPlainItem(field: Field, value: WireValue): unknown {
+function toPlainItem(field: ProtoField, value: WireValue): unknown {
   const message = messageOf(field)
   return message === null
     ? nameOrValue(field.type, value as Scalar)
@@ -147,9 +154,9 @@ function toPlainItem(field: Field, value: WireValue): unknown {
 
 /** Converts a map field to an object, a repeated field to an array, and each item with `convert`. */
 export function convertField(
-  field: Field,
+  field: ProtoField,
   value: WireValue,
-  convert: (field: Field, item: WireValue) => unknown,
+  convert: (field: ProtoField, item: WireValue) => unknown,
 ): unknown {
   if (!Array.isArray(value)) return convert(field, value)
   const map = mapFieldsOf(field)

@@ -12,19 +12,19 @@ import {
   mapEntryName,
   MAX_ENUM_NUMBER,
   MAX_FIELD_NUMBER,
-  type Container,
+  type ProtoContainer,
   type Enum,
   type Extend,
-  type Field,
+  type ProtoField,
   type Label,
-  type Message,
+  type ProtoMessage,
   type MethodType,
   type Oneof,
   type Option,
   type ProtoFile,
   type Range,
   type Reserved,
-  type Service,
+  type ProtoService,
 } from './model.ts'
 import { TokenReader } from './token-reader.ts'
 
@@ -47,8 +47,8 @@ export function parseProto(text: string, budget = new ParseBudget()): ProtoFile 
 }
 
 /** Map entries and groups come last, as in Confluent's descriptors, so they shift no message index. */
-function moveInlineTypesLast({ messages }: Container): void {
-  const rank = ({ mapEntry, isGroup }: Message): number => Number(mapEntry !== null || isGroup)
+function moveInlineTypesLast({ messages }: ProtoContainer): void {
+  const rank = ({ mapEntry, isGroup }: ProtoMessage): number => Number(mapEntry !== null || isGroup)
   messages.sort((a, b) => rank(a) - rank(b))
 }
 
@@ -127,7 +127,7 @@ class ProtoParser {
   }
 
   /** Reads a message, an enum or an `extend` block, if one follows. */
-  #acceptDeclaration(parent: Container): boolean {
+  #acceptDeclaration(parent: ProtoContainer): boolean {
     const tokens = this.#tokens
     const visibility = this.#file.syntax === '2024' ? tokens.acceptAny('export', 'local') : null
     if (tokens.accept('message')) {
@@ -142,7 +142,7 @@ class ProtoParser {
     return true
   }
 
-  #message(name: string): Message {
+  #message(name: string): ProtoMessage {
     const tokens = this.#tokens
     const message = createMessage(name, this.#file)
     checkSchemaDepth(++this.#depth)
@@ -163,7 +163,7 @@ class ProtoParser {
     return message
   }
 
-  #field(parent: Container, oneof: Oneof | null): Field {
+  #field(parent: ProtoContainer, oneof: Oneof | null): ProtoField {
     const tokens = this.#tokens
     const label = tokens.acceptAny('optional', 'required', 'repeated')
     const typeName = tokens.dottedName()
@@ -196,7 +196,7 @@ class ProtoParser {
     }
   }
 
-  #mapField(parent: Container): Field {
+  #mapField(parent: ProtoContainer): ProtoField {
     const tokens = this.#tokens
     const keyType = tokens.dottedName()
     tokens.expect(',')
@@ -207,7 +207,7 @@ class ProtoParser {
     const entry = createMessage(mapEntryName(declared.name), this.#file)
     const label = this.#file.syntax === 'proto3' ? null : 'optional'
     const options = declared.options.filter(isFeature)
-    const member = (name: string, number: number, typeName: string): Field =>
+    const member = (name: string, number: number, typeName: string): ProtoField =>
       createField({ name, number, label, typeName, oneof: null, options })
     entry.mapEntry = 'implicit'
     entry.fields.push(member('key', 1, keyType), member('value', 2, valueType))
@@ -216,7 +216,7 @@ class ProtoParser {
   }
 
   /** Reads `name = 1 [options]`. */
-  #numbered(): Pick<Field, 'name' | 'number' | 'options'> {
+  #numbered(): Pick<ProtoField, 'name' | 'number' | 'options'> {
     const name = this.#tokens.name()
     this.#tokens.expect('=')
     return { name, number: this.#tokens.integer(), options: this.#tokens.trailingOptions() }
@@ -250,9 +250,9 @@ class ProtoParser {
     return type
   }
 
-  #service(): Service {
+  #service(): ProtoService {
     const tokens = this.#tokens
-    const service: Service = { name: tokens.name(), methods: [], options: [] }
+    const service: ProtoService = { name: tokens.name(), methods: [], options: [] }
     this.#block(service.options, () => {
       tokens.expect('rpc')
       const [name, request] = [tokens.name(), this.#methodType()]

@@ -11,18 +11,18 @@ import {
   MAX_FIELD_NUMBER,
   messageOf,
   visibleFiles,
-  type Container,
+  type ProtoContainer,
   type Enum,
   type Extend,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type MethodType,
   type Option,
   type OptionValue,
   type ProtoFile,
   type Range,
   type Reserved,
-  type Service,
+  type ProtoService,
 } from './model.ts'
 import { compareText, OptionCodec, type OptionKind } from './option-codec.ts'
 import { parseDefault, toLiteral } from './scalars.ts'
@@ -75,7 +75,7 @@ class ProtoPrinter {
     return this.#isNormalized ? items.toSorted(compare) : items
   }
 
-  #printTypes({ messages, enums }: Container, indent: string): string[] {
+  #printTypes({ messages, enums }: ProtoContainer, indent: string): string[] {
     return [
       ...messages
         .filter(
@@ -93,11 +93,11 @@ class ProtoPrinter {
     ]
   }
 
-  #printMessage(heading: string, message: Message, indent: string): string {
+  #printMessage(heading: string, message: ProtoMessage, indent: string): string {
     const outerScope = this.#scope
     this.#scope = message.fullName
     const inner = `${indent}  `
-    const lowest = (fields: readonly Field[]): number =>
+    const lowest = (fields: readonly ProtoField[]): number =>
       fields.reduce((min, { number }) => Math.min(min, number), Infinity)
     const oneofs = this.#sort(message.oneofs, (a, b) => lowest(a.fields) - lowest(b.fields))
     const fields = message.fields.filter(({ oneof }) => oneof === null)
@@ -131,7 +131,7 @@ class ProtoPrinter {
     return block(heading, indent, body)
   }
 
-  #printFields(fields: readonly Field[], indent: string): string[] {
+  #printFields(fields: readonly ProtoField[], indent: string): string[] {
     return this.#sort(fields, (a, b) => a.number - b.number).map((field) => {
       const options = printTrailing(this.#fieldOptions(field), indent)
       const group = field.isGroup ? messageOf(field) : null
@@ -143,8 +143,8 @@ class ProtoPrinter {
     })
   }
 
-  #printLabelAndType(field: Field): string {
-    const typeOf = ({ type, typeName }: Field): string =>
+  #printLabelAndType(field: ProtoField): string {
+    const typeOf = ({ type, typeName }: ProtoField): string =>
       this.#isNormalized && typeof type === 'object' ? `.${type.fullName}` : typeName
     const map = mapFieldsOf(field)
     if (map !== null && (this.#isNormalized || messageOf(field)?.mapEntry === 'implicit')) {
@@ -155,7 +155,7 @@ class ProtoPrinter {
     )
   }
 
-  #fieldOptions({ name, jsonName, type, options }: Field): readonly Option[] {
+  #fieldOptions({ name, jsonName, type, options }: ProtoField): readonly Option[] {
     const special = ['default', 'json_name']
     const ordinary = options.filter((option) => !special.includes(option.name))
     if (!this.#isNormalized) {
@@ -203,7 +203,7 @@ class ProtoPrinter {
     )
   }
 
-  #printExtensionRanges({ extensionRanges }: Message, indent: string): string[] {
+  #printExtensionRanges({ extensionRanges }: ProtoMessage, indent: string): string[] {
     const statements = extensionRanges.flatMap(({ ranges, options }) => {
       const trailing = printTrailing(this.#normalize('ExtensionRange', options), indent)
       const groups = this.#isNormalized ? ranges.map((range) => [range]) : [ranges]
@@ -231,7 +231,7 @@ class ProtoPrinter {
     })
   }
 
-  #printService({ name, options, methods }: Service): string {
+  #printService({ name, options, methods }: ProtoService): string {
     const typeOf = ({ isStream, typeName, fullName }: MethodType): string =>
       `(${isStream ? 'stream ' : ''}${this.#isNormalized ? `.${fullName}` : typeName})`
     return block(`service ${name}`, '', [

@@ -1,7 +1,7 @@
 // The ranges, defaults and literals of scalar and enum fields.
 import { plainInteger, shortenFloat } from '../../../../src/base/numbers.ts'
 import { parseFloating, parseIntLiteral } from './literals.ts'
-import { findOption, type Field, type OptionValue, type ScalarType } from './model.ts'
+import { findOption, type ProtoField, type OptionValue, type ScalarType } from './model.ts'
 
 /** An enum is its number. A 64-bit integer is a `bigint` only outside the safe range. */
 export type Scalar = number | bigint | boolean | string | Buffer
@@ -24,7 +24,7 @@ const RANGES: Partial<Record<ScalarType, readonly [number | bigint, number | big
 }
 
 /** Returns null if the value does not fit the type. */
-export function toScalar(type: Field['type'], value: unknown): Scalar | null {
+export function toScalar(type: ProtoField['type'], value: unknown): Scalar | null {
   if (typeof type === 'object') {
     if (type.kind === 'message') return null
     if (typeof value === 'string') return type.numbersByName.get(value) ?? null
@@ -52,7 +52,7 @@ export function toScalar(type: Field['type'], value: unknown): Scalar | null {
 }
 
 /** Returns null if the literal does not fit the type. */
-export function parseLiteral(type: Field['type'], literal: OptionValue): Scalar | null {
+export function parseLiteral(type: ProtoField['type'], literal: OptionValue): Scalar | null {
   if (literal.kind === 'string') {
     return type === 'bytes' ? literal.bytes : type === 'string' ? literal.bytes.toString() : null
   }
@@ -67,7 +67,7 @@ export function parseLiteral(type: Field['type'], literal: OptionValue): Scalar 
 }
 
 /** Like `parseLiteral`, but quotes are optional, because Confluent keeps only a default's text. */
-export function parseDefault(type: Field['type'], literal: OptionValue): Scalar | null {
+export function parseDefault(type: ProtoField['type'], literal: OptionValue): Scalar | null {
   if (literal.kind !== 'string' && literal.kind !== 'word') return null
   const bytes = literal.kind === 'string' ? literal.bytes : Buffer.from(literal.text)
   const isText = type === 'string' || type === 'bytes'
@@ -77,7 +77,7 @@ export function parseDefault(type: Field['type'], literal: OptionValue): Scalar 
   )
 }
 
-export function toLiteral(type: Field['type'], value: Scalar): OptionValue {
+export function toLiteral(type: ProtoField['type'], value: Scalar): OptionValue {
   if (typeof value === 'string') return { kind: 'string', bytes: Buffer.from(value) }
   if (typeof value === 'object') return { kind: 'string', bytes: value }
   const shown = type === 'float' ? shortenFloat(value as number) : nameOrValue(type, value)
@@ -87,13 +87,13 @@ export function toLiteral(type: Field['type'], value: Scalar): OptionValue {
 }
 
 /** Replaces the number of an enum by its name, if it has one. */
-export function nameOrValue(type: Field['type'], value: Scalar): Scalar {
+export function nameOrValue(type: ProtoField['type'], value: Scalar): Scalar {
   if (typeof type === 'string' || type.kind === 'message') return value
   return type.namesByNumber.get(value as number) ?? value
 }
 
 /** The value of a scalar or enum field that is not set. */
-export function defaultOf({ type, options, hasPresence }: Field): Scalar {
+export function defaultOf({ type, options, hasPresence }: ProtoField): Scalar {
   const literal = hasPresence ? findOption(options, 'default') : null
   const declared = literal === null ? null : parseDefault(type, literal)
   if (declared !== null) return declared

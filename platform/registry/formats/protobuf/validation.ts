@@ -11,8 +11,8 @@ import {
   mapEntryName,
   MAX_FIELD_NUMBER,
   messageOf,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type ProtoFile,
   type Range,
 } from './model.ts'
@@ -41,7 +41,7 @@ function fail(owner: { readonly fullName: string }, reason: string): never {
   throw new InvalidSchemaError(`${owner.fullName} ${reason}`)
 }
 
-function validateMessage(message: Message): void {
+function validateMessage(message: ProtoMessage): void {
   if (isEdition(message.file)) {
     const options = [message, ...message.oneofs].flatMap((each) => each.options)
     const [name] = Object.keys(declaredFeatures({ fullName: message.fullName, options }))
@@ -59,7 +59,7 @@ function validateMessage(message: Message): void {
   validateWellKnown(message)
 }
 
-function validateWellKnown(message: Message): void {
+function validateWellKnown(message: ProtoMessage): void {
   const packageName = message.fullName.slice(0, -message.name.length - 1)
   const known = WELL_KNOWN_FILES.get(packageName)
     ?.flatMap((name) => builtinFile(`${packageName.replace('.', '/')}/${name}.proto`).messages)
@@ -69,14 +69,14 @@ function validateWellKnown(message: Message): void {
   }
 }
 
-function layoutOf({ fields }: Message): string {
+function layoutOf({ fields }: ProtoMessage): string {
   const parts = fields.map(({ number, name, label, type }) =>
     [number, name, label === 'repeated', typeof type === 'string' ? type : type.fullName].join(' '),
   )
   return parts.sort().join()
 }
 
-function validateField(field: Field, file: ProtoFile, parent: Message | null): void {
+function validateField(field: ProtoField, file: ProtoFile, parent: ProtoMessage | null): void {
   const { number, label, options, type } = field
   if (number < 1 || number > MAX_FIELD_NUMBER) {
     fail(field, `has number ${number}; expected 1 to ${MAX_FIELD_NUMBER}`)
@@ -100,7 +100,7 @@ function validateField(field: Field, file: ProtoFile, parent: Message | null): v
   }
 }
 
-function validateMapEntry(entry: Message): void {
+function validateMapEntry(entry: ProtoMessage): void {
   const key = entry.fieldsByNumber.get(1)
   if (
     key?.name !== 'key' ||
@@ -115,8 +115,8 @@ function validateMapEntry(entry: Message): void {
   }
 }
 
-function validateExtensions(file: ProtoFile, messages: readonly Message[]): void {
-  const extended = new Map<Message, { ranges: readonly Range[]; used: Set<number> }>()
+function validateExtensions(file: ProtoFile, messages: readonly ProtoMessage[]): void {
+  const extended = new Map<ProtoMessage, { ranges: readonly Range[]; used: Set<number> }>()
   for (const { extendee, fields } of [file, ...messages].flatMap((parent) => parent.extends)) {
     if (extendee === null) continue
     const { ranges, used } = extended.get(extendee) ?? {

@@ -14,8 +14,8 @@ import {
   isBuiltin,
   isPackable,
   messageOf,
-  type Field,
-  type Message,
+  type ProtoField,
+  type ProtoMessage,
   type ScalarType,
 } from './model.ts'
 import { defaultOf, type Scalar } from './scalars.ts'
@@ -65,7 +65,7 @@ export function checkValueDepth(depth: number): void {
 }
 
 /** The value of a field, or its default if it is not set. */
-export function valueOrDefault(values: WireMessage, field: Field): WireValue {
+export function valueOrDefault(values: WireMessage, field: ProtoField): WireValue {
   const value = values.get(field.number)
   if (value !== undefined) return value
   if (field.label === 'repeated') return []
@@ -74,7 +74,7 @@ export function valueOrDefault(values: WireMessage, field: Field): WireValue {
 
 /** Returns the prefixes followed by the message. The values must fit their fields. */
 export function encodeMessage(
-  message: Message,
+  message: ProtoMessage,
   values: WireMessage,
   ...prefixes: Buffer[]
 ): Buffer {
@@ -88,7 +88,7 @@ export function encodeMessage(
  * except in Google's types, whose JSON depends on them. Throws `InvalidDataError`.
  */
 export function decodeMessage(
-  message: Message,
+  message: ProtoMessage,
   bytes: Buffer,
   budget = new FieldBudget(),
   skipsStrings = false,
@@ -104,15 +104,15 @@ export function decodeMessage(
   }
 }
 
-function wireTypeOf({ type, isDelimited }: Field): number {
+function wireTypeOf({ type, isDelimited }: ProtoField): number {
   if (isDelimited) return START_GROUP
   if (typeof type === 'string') return WIRE_TYPES[type] ?? VARINT
   return type.kind === 'message' ? DELIMITED : VARINT
 }
 
-function writeMessage(writer: Protobuf.Writer, message: Message, values: WireMessage): void {
+function writeMessage(writer: Protobuf.Writer, message: ProtoMessage, values: WireMessage): void {
   for (const number of [...values.keys()].sort((a, b) => a - b)) {
-    const field = message.fieldsByNumber.get(number) as Field
+    const field = message.fieldsByNumber.get(number) as ProtoField
     const value = values.get(number) as WireValue
     const tag = number * 8 + wireTypeOf(field)
     if (!Array.isArray(value)) {
@@ -128,14 +128,14 @@ function writeMessage(writer: Protobuf.Writer, message: Message, values: WireMes
   }
 }
 
-function isDefault(field: Field, value: WireValue): boolean {
+function isDefault(field: ProtoField, value: WireValue): boolean {
   // Readers disagree about the default of an enum that does not start with 0.
   if (typeof field.type === 'object') return value === 0 && defaultOf(field) === 0
   if (Buffer.isBuffer(value)) return value.length === 0
   return Object.is(value, 0) || value === '' || value === false
 }
 
-function writeValue(writer: Protobuf.Writer, field: Field, value: WireValue): void {
+function writeValue(writer: Protobuf.Writer, field: ProtoField, value: WireValue): void {
   const { name, type } = field
   if (typeof type === 'object') {
     if (type.kind === 'enum') writer.int32(value as number)
@@ -171,7 +171,11 @@ class Decoder {
   }
 
   /** Reads up to `endTag` for a group, and otherwise to the reader's end. */
-  readMessage(message: Message, values: WireMessage, endTag: number | null = null): WireMessage {
+  readMessage(
+    message: ProtoMessage,
+    values: WireMessage,
+    endTag: number | null = null,
+  ): WireMessage {
     const reader = this.#reader
     checkValueDepth(this.path.length)
     this.#budget.spend(message.fields.length + 1)
@@ -208,7 +212,7 @@ class Decoder {
     return values
   }
 
-  #readField(field: Field, values: WireMessage, isPacked: boolean): void {
+  #readField(field: ProtoField, values: WireMessage, isPacked: boolean): void {
     const reader = this.#reader
     const previous = values.get(field.number)
     if (field.label !== 'repeated') {
@@ -229,7 +233,7 @@ class Decoder {
   }
 
   /** A message that occurs again is merged into its `previous` value. */
-  #readValue(field: Field, previous?: WireValue): WireValue {
+  #readValue(field: ProtoField, previous?: WireValue): WireValue {
     const { type } = field
     const reader = this.#reader
     if (type === 'string') {

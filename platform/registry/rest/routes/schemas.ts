@@ -4,12 +4,12 @@ import { findGuid, findId } from '../../service/lookups.ts'
 import type { SchemaVersion } from '../../store/records.ts'
 import { contextOf, qualify } from '../../store/subject-name.ts'
 import { isListed, matchingSubjects, schemaJson, textOf, versionJson } from '../responses.ts'
-import { RawText, type RestRequest, type Route } from '../route.ts'
+import { RawText, type RestRequest, type RegistryRoute } from '../route.ts'
 import { resolveAlias } from './subjects.ts'
 
 const MAX_PAGE = 1000
 
-export const SCHEMA_ROUTES: readonly Route[] = [
+export const SCHEMA_ROUTES: readonly RegistryRoute[] = [
   { call: 'GET /schemas/types', handle: () => SCHEMA_TYPES },
   {
     call: 'GET /schemas',

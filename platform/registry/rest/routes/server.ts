@@ -1,9 +1,9 @@
 import { RegistryError } from '../../client/registry-types.ts'
 import { isRetained } from '../../service/lookups.ts'
 import { DEFAULT_CONTEXT, joinSubject } from '../../store/subject-name.ts'
-import type { Route } from '../route.ts'
+import type { RegistryRoute } from '../route.ts'
 
-export const SERVER_ROUTES: readonly Route[] = [
+export const SERVER_ROUTES: readonly RegistryRoute[] = [
   { call: 'GET /', handle: () => ({}) },
   { call: 'POST /', handle: () => ({}) },
   {

@@ -7,11 +7,11 @@ import { checkWritable, modeOf } from '../../service/subject-settings.ts'
 import type { StoreRecord } from '../../store/records.ts'
 import { contextOf, splitSubject } from '../../store/subject-name.ts'
 import { configChangeOf, field } from '../request-body.ts'
-import { validSubject, type RestRequest, type Route } from '../route.ts'
+import { validSubject, type RestRequest, type RegistryRoute } from '../route.ts'
 
 const MODES = new Set(['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'])
 
-export const SETTING_ROUTES: readonly Route[] = [
+export const SETTING_ROUTES: readonly RegistryRoute[] = [
   { call: 'GET /config/:subject?', handle: getConfig },
   { call: 'PUT /config/:subject?', writes: true, handle: putConfig },
   { call: 'DELETE /config/:subject?', writes: true, handle: deleteConfig },

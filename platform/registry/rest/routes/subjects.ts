@@ -15,9 +15,9 @@ import type { SchemaVersion } from '../../store/records.ts'
 import { contextOf, qualify } from '../../store/subject-name.ts'
 import { schemaRequestOf } from '../request-body.ts'
 import { isListed, matchingSubjects, registrationJson, textOf, versionJson } from '../responses.ts'
-import { RawText, validSubject, type RestRequest, type Route } from '../route.ts'
+import { RawText, validSubject, type RestRequest, type RegistryRoute } from '../route.ts'
 
-export const SUBJECT_ROUTES: readonly Route[] = [
+export const SUBJECT_ROUTES: readonly RegistryRoute[] = [
   {
     call: 'GET /subjects',
     handle: (request, node) => {

@@ -12,7 +12,7 @@ import {
 import {
   inheritSerdes,
   type OperatorOptions,
-  type Plan,
+  type DslPlan,
   type SerdePair,
   type StreamPlan,
   type TableLookup,
@@ -109,7 +109,7 @@ export function parseAggregateOptions(
 
 /** The table that the last node of an aggregation forwards. */
 export function aggregateTable(
-  plan: Plan,
+  plan: DslPlan,
   { keySerde, lookup, closeDelayMs }: AggregateNode,
   store: StorePlan,
   oldValues: OldValues,

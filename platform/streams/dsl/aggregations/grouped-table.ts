@@ -1,26 +1,31 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Reader } from '../../../../src/wire/reader.ts'
 import { Writer } from '../../../../src/wire/writer.ts'
-import type { Change } from '../../api/record.ts'
+import type { TableUpdate } from '../../api/record.ts'
 import type { Serde } from '../../api/serde.ts'
 import { serdeOption } from '../../serdes/serde-option.ts'
 import { checkCallback, checkOptions, checkPair, isNull } from '../api/arguments.ts'
 import { forwardAs, type DslNode, type Operator } from '../graph/dsl-graph.ts'
 import { keyValueStore, parseMaterialized, planStore } from '../graph/materialized.ts'
-import { inheritSerdes, type OperatorOptions, type Plan, type TablePlan } from '../graph/plans.ts'
+import {
+  inheritSerdes,
+  type OperatorOptions,
+  type DslPlan,
+  type TablePlan,
+} from '../graph/plans.ts'
 import { writeInternalTopic } from '../graph/repartition.ts'
 import { OldValues, storeLookup, TableStore } from '../graph/table-output.ts'
 import { TABLE_OPTIONS } from '../operators/table-operators.ts'
 import type { TableAggregation } from './aggregation.ts'
 
-/** The last byte of a serialized `Change` indicates which values it holds. */
+/** The last byte of a serialized `TableUpdate` indicates which values it holds. */
 const ONLY_OLD = 0
 const ONLY_NEW = 1
 const NEW_AND_OLD = 2
 
 /** A table after `groupBy`, to which any number of aggregations can be added. */
 export class GroupedTable {
-  readonly selected: Plan
+  readonly selected: DslPlan
   readonly #name: string | undefined
   /** All aggregations of a named group share one repartition topic. */
   #shared: DslNode | undefined
@@ -77,7 +82,7 @@ export class GroupedTable {
 }
 
 /** An update that stays in its group remains one record, so it has no intermediate result (KIP-904). */
-function regroup(selector: unknown): Operator<Change<unknown>> {
+function regroup(selector: unknown): Operator<TableUpdate<unknown>> {
   const role = 'selector of groupBy()'
   const select = checkCallback(role, selector)
   const pairOf = (key: unknown, value: unknown): readonly [unknown, unknown] | null => {
@@ -106,7 +111,7 @@ function aggregateChanges(
   { initial, add, subtract }: TableAggregation,
   storeName: string,
   oldValues: OldValues,
-): Operator<Change<unknown>> {
+): Operator<TableUpdate<unknown>> {
   return (context) => {
     const store = new TableStore(context, storeName, oldValues)
     return (record) => {
@@ -124,7 +129,7 @@ function aggregateChanges(
   }
 }
 
-function changeSerde(inner: Serde<unknown>): Serde<Change<unknown>> {
+function changeSerde(inner: Serde<unknown>): Serde<TableUpdate<unknown>> {
   return {
     serialize({ newValue, oldValue }, topic) {
       const writer = new Writer(64)

@@ -4,12 +4,12 @@
 // Windows are updated in Java's order, which is the order of the output.
 import { isNull } from '../api/arguments.ts'
 import type { AnyRecord, Operator } from '../graph/dsl-graph.ts'
-import type { Row } from '../graph/plans.ts'
+import type { TableRow } from '../graph/plans.ts'
 import { WindowTable, type WindowTableOptions } from './window-table.ts'
 
 interface StoredWindow {
   readonly startMs: number
-  readonly row: Row
+  readonly row: TableRow
 }
 
 export function aggregateSlidingWindows(options: WindowTableOptions): Operator {
@@ -42,7 +42,7 @@ class Neighbours {
   /** The latest window that ends before the record. */
   readonly #before: StoredWindow | null = null
   /** The first row of the record's right window, if that window must be created. */
-  readonly #rightRow: Row | null = null
+  readonly #rightRow: TableRow | null = null
 
   constructor(table: WindowTable, record: AnyRecord, sizeMs: number) {
     this.#table = table
@@ -110,7 +110,7 @@ class Neighbours {
     this.#table.create(this.#record, this.#record.timestampMs + 1, this.#rightRow)
   }
 
-  #add(startMs: number, row: Row | null, rowStartMs?: number): void {
+  #add(startMs: number, row: TableRow | null, rowStartMs?: number): void {
     if (this.#table.checkOpen(startMs)) this.#table.add(this.#record, startMs, row, rowStartMs)
   }
 }

@@ -2,7 +2,7 @@ import type { OperatorContext } from '../../api/processor.ts'
 import type { KeyValue, Windowed } from '../../api/record.ts'
 import type { TimestampedWindowStore } from '../../api/stores.ts'
 import type { AnyRecord } from '../graph/dsl-graph.ts'
-import type { Row } from '../graph/plans.ts'
+import type { TableRow } from '../graph/plans.ts'
 import { rowOrNull, UpdateForwarder, type OldValues } from '../graph/table-output.ts'
 import type { Aggregation } from './aggregation.ts'
 import { FinalResults } from './final-results.ts'
@@ -67,7 +67,12 @@ export class WindowTable {
    * Adds a record to an open window. `row` is the stored row of the window that starts at
    * `rowStartMs`, which is another window if a new sliding window starts as its copy.
    */
-  add(record: AnyRecord, startMs: number, row: Row | null, rowStartMs: number = startMs): void {
+  add(
+    record: AnyRecord,
+    startMs: number,
+    row: TableRow | null,
+    rowStartMs: number = startMs,
+  ): void {
     const { initial, add } = this.#options.aggregation
     const { key } = record
     // The old value is a separate copy, because an aggregator may modify its argument.
@@ -85,7 +90,7 @@ export class WindowTable {
   }
 
   /** Creates a window that does not contain the current record. */
-  create(record: AnyRecord, startMs: number, { value, timestampMs }: Row): void {
+  create(record: AnyRecord, startMs: number, { value, timestampMs }: TableRow): void {
     this.#finalResults?.track(startMs, 1)
     this.#put(record, startMs, value, null, timestampMs)
   }
@@ -108,7 +113,7 @@ export class WindowTable {
   }
 }
 
-type StoredWindow = KeyValue<Windowed<unknown>, Row>
+type StoredWindow = KeyValue<Windowed<unknown>, TableRow>
 
 function byStart(one: StoredWindow, other: StoredWindow): number {
   return one.key.window.startMs - other.key.window.startMs

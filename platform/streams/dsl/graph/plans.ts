@@ -16,29 +16,29 @@ export interface OperatorOptions extends SerdePair {
   readonly materialized?: unknown
 }
 
-export interface Plan extends SerdePair {
+export interface DslPlan extends SerdePair {
   readonly graph: DslGraph
   readonly node: DslNode
   /** The names of the source nodes whose partitioning the records have. */
   readonly sources: readonly string[]
 }
 
-export interface StreamPlan extends Plan {
+export interface StreamPlan extends DslPlan {
   /** Whether the key may have changed since the records were partitioned. */
   readonly needsRepartition: boolean
 }
 
-export type Row = ValueAndTimestamp<unknown>
+export type TableRow = ValueAndTimestamp<unknown>
 
 /** Reads the current rows of a table, from its own store or by computing them from upstream. */
 export interface TableLookup {
   /** The stores that a processor must be connected to before it calls `open`. */
   readonly stores: readonly string[]
-  open(context: OperatorContext): (key: unknown) => Row | null
+  open(context: OperatorContext): (key: unknown) => TableRow | null
 }
 
 /** The node of a table forwards `Change` values. */
-export interface TablePlan extends Plan {
+export interface TablePlan extends DslPlan {
   readonly queryableStoreName: string | null
   /** Materializes a source table if it is not materialized yet. */
   lookup(): TableLookup

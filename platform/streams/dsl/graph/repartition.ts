@@ -4,7 +4,7 @@ import { isNull } from '../api/arguments.ts'
 import { supplierOf, type DslNode, type Operator } from './dsl-graph.ts'
 import { inheritSerdes, type SerdePair, type StreamPlan } from './plans.ts'
 
-export interface InternalTopic extends SerdePair {
+export interface RepartitionTopic extends SerdePair {
   readonly topic: string
   readonly sinkName: string
   readonly sourceName: string
@@ -12,13 +12,13 @@ export interface InternalTopic extends SerdePair {
   readonly numberOfPartitions?: number
 }
 
-export type RepartitionOptions = Omit<InternalTopic, 'topic' | 'sinkName' | 'sourceName'>
+export type RepartitionOptions = Omit<RepartitionTopic, 'topic' | 'sinkName' | 'sourceName'>
 
 /** Adds a sink that writes an internal topic, and a source that reads it. */
 export function writeInternalTopic(
   topology: Topology,
   parents: readonly string[],
-  internal: InternalTopic,
+  internal: RepartitionTopic,
 ): void {
   const { topic, keySerde, valueSerde, partitioner } = internal
   topology.graph.internalTopics.set(topic, internal.numberOfPartitions ?? null)

@@ -2,7 +2,7 @@ import type { OperatorContext } from '../../api/processor.ts'
 import type { Header } from '../../api/record.ts'
 import type { TimestampedKeyValueStore } from '../../api/stores.ts'
 import type { AnyRecord } from './dsl-graph.ts'
-import type { Row, TableLookup } from './plans.ts'
+import type { TableRow, TableLookup } from './plans.ts'
 
 /** Whether a downstream operator needs old values. It is final once the topology is built. */
 export class OldValues {
@@ -58,7 +58,7 @@ export class TableStore {
     this.needsOldValue = this.#forwarder.needsOldValue
   }
 
-  row(key: unknown): Row | null {
+  row(key: unknown): TableRow | null {
     return this.#store.get(key)
   }
 
@@ -73,7 +73,7 @@ export class TableStore {
   }
 }
 
-export function rowOrNull(value: unknown, timestampMs: number): Row | null {
+export function rowOrNull(value: unknown, timestampMs: number): TableRow | null {
   return value === null ? null : { value, timestampMs }
 }
 

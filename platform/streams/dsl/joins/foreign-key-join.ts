@@ -1,7 +1,7 @@
 // A foreign-key join (KIP-213). Each left row subscribes to its foreign key through one internal
 // topic, and the right table responds with its value, now and on every update, through another.
 import type { StreamPartitioner } from '../../api/processor.ts'
-import type { Change } from '../../api/record.ts'
+import type { TableUpdate } from '../../api/record.ts'
 import type { StoreBuilder } from '../../api/store-builder.ts'
 import type { TimestampedKeyValueStore } from '../../api/stores.ts'
 import { serdeOption } from '../../serdes/serde-option.ts'
@@ -11,7 +11,7 @@ import { checkCallback, checkOptions, type Callback } from '../api/arguments.ts'
 import { forwardAs, type DslGraph, type DslNode, type Operator } from '../graph/dsl-graph.ts'
 import { parseMaterialized, planStore, withChangelogHeaders } from '../graph/materialized.ts'
 import type { JoinType, OperatorOptions, TableLookup, TablePlan } from '../graph/plans.ts'
-import { writeInternalTopic, type InternalTopic } from '../graph/repartition.ts'
+import { writeInternalTopic, type RepartitionTopic } from '../graph/repartition.ts'
 import { checkPartitioner } from '../operators/stream-operators.ts'
 import { addTableSource, TABLE_OPTIONS } from '../operators/table-operators.ts'
 import { JOIN_METHODS } from './stream-table-join.ts'
@@ -19,11 +19,11 @@ import {
   Instruction,
   responseSerde,
   SubscriptionFormats,
-  type Subscription,
+  type JoinSubscription,
   type SubscriptionResponse,
 } from './subscription-formats.ts'
 
-type SubscriptionStore = TimestampedKeyValueStore<Buffer, Subscription>
+type SubscriptionStore = TimestampedKeyValueStore<Buffer, JoinSubscription>
 
 export interface ForeignKeyJoinOptions extends OperatorOptions {
   readonly partitioner?: unknown
@@ -127,7 +127,7 @@ function subscriptionStore(name: string, formats: SubscriptionFormats): StoreBui
 function addInternalTopic(
   graph: DslGraph,
   parents: readonly DslNode[],
-  internal: InternalTopic,
+  internal: RepartitionTopic,
 ): DslNode {
   const names = parents.map(({ name }) => name)
   return graph.add({
@@ -141,7 +141,7 @@ function subscribe(
   formats: SubscriptionFormats,
   type: JoinType,
   extract: Callback,
-): Operator<Change<unknown>> {
+): Operator<TableUpdate<unknown>> {
   return (context) => (record) => {
     const { applicationId, partition } = context
     const { key: primaryKey } = record
@@ -168,7 +168,7 @@ function subscribe(
   }
 }
 
-function keepSubscriptions(formats: SubscriptionFormats, name: string): Operator<Subscription> {
+function keepSubscriptions(formats: SubscriptionFormats, name: string): Operator<JoinSubscription> {
   return (context) => {
     const store = context.getStateStore<SubscriptionStore>(name)
     return (record) => {
@@ -183,7 +183,7 @@ function keepSubscriptions(formats: SubscriptionFormats, name: string): Operator
   }
 }
 
-function respond(rights: TableLookup): Operator<Subscription> {
+function respond(rights: TableLookup): Operator<JoinSubscription> {
   return (context) => {
     const rowOf = rights.open(context)
     return (record) => {
@@ -199,7 +199,10 @@ function respond(rights: TableLookup): Operator<Subscription> {
   }
 }
 
-function notifySubscribers(formats: SubscriptionFormats, name: string): Operator<Change<unknown>> {
+function notifySubscribers(
+  formats: SubscriptionFormats,
+  name: string,
+): Operator<TableUpdate<unknown>> {
   return (context) => {
     const store = context.getStateStore<SubscriptionStore>(name)
     return (record) => {

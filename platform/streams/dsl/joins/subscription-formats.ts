@@ -18,7 +18,7 @@ const SUBSCRIPTION_VERSION = 1
 const RESPONSE_VERSION = 0
 
 /** Sent by a row of the left table to the partition of its foreign key. */
-export interface Subscription {
+export interface JoinSubscription {
   readonly instruction: number
   /** The hash of the left value, or null if the row was deleted. */
   readonly hash: Buffer | null
@@ -74,7 +74,7 @@ export class SubscriptionFormats {
   }
 
   /** `usedOn` is the topic that the serde is for, without the application ID. */
-  subscriptionSerde(usedOn: string = this.#topic): Serde<Subscription> {
+  subscriptionSerde(usedOn: string = this.#topic): Serde<JoinSubscription> {
     const { primaryKey: keySerde, foreignKey, leftValue } = this.#serdes
     const topicOf = (topic: string, part: string): string =>
       this.#topicOf(topic.slice(0, -usedOn.length - 1), part)

@@ -1,4 +1,4 @@
-import type { Change } from '../../api/record.ts'
+import type { TableUpdate } from '../../api/record.ts'
 import { checkCallback, checkOptions } from '../api/arguments.ts'
 import { forwardAs, passThrough, type Operator } from '../graph/dsl-graph.ts'
 import { keyValueStore, parseMaterialized, planStore } from '../graph/materialized.ts'
@@ -89,7 +89,7 @@ function joinSide(
   needsMatch: boolean,
   join: RowJoiner,
   oldValues: OldValues,
-): Operator<Change<unknown>> {
+): Operator<TableUpdate<unknown>> {
   return (context) => {
     const rowOf = others.open(context)
     return (record) => {
@@ -105,7 +105,7 @@ function joinSide(
   }
 }
 
-function storeChanges(storeName: string, oldValues: OldValues): Operator<Change<unknown>> {
+function storeChanges(storeName: string, oldValues: OldValues): Operator<TableUpdate<unknown>> {
   return (context) => {
     const store = new TableStore(context, storeName, oldValues)
     return (record) =>

@@ -18,21 +18,21 @@ import { OldValues } from '../graph/table-output.ts'
 import { addTableSource, tableSource } from './table-operators.ts'
 
 type Topics = string | readonly string[] | RegExp
-export type SourceOptions = StreamOptions<unknown, unknown> & OperatorOptions
+export type DslSourceOptions = StreamOptions<unknown, unknown> & OperatorOptions
 
 const GLOBAL_OPTIONS = ['name', 'keySerde', 'valueSerde', 'timestampExtractor']
-const SOURCE_OPTIONS = [...GLOBAL_OPTIONS, 'offsetReset'] as (keyof SourceOptions)[]
+const SOURCE_OPTIONS = [...GLOBAL_OPTIONS, 'offsetReset'] as (keyof DslSourceOptions)[]
 
 /** The streams of a builder. As in Java, streams of the same topics share one source node. */
 export class StreamSources {
   readonly #graph: DslGraph
-  readonly #known = new Map<string, { stream: StreamPlan; options: SourceOptions }>()
+  readonly #known = new Map<string, { stream: StreamPlan; options: DslSourceOptions }>()
 
   constructor(graph: DslGraph) {
     this.#graph = graph
   }
 
-  add(topics: Topics, options: SourceOptions): StreamPlan {
+  add(topics: Topics, options: DslSourceOptions): StreamPlan {
     checkOptions('stream()', options, SOURCE_OPTIONS)
     const id = describeTopics(topics)
     const name = this.#graph.nodeName('KSTREAM-SOURCE', options.name)
@@ -50,7 +50,11 @@ export class StreamSources {
   }
 }
 
-export function addSourceTable(graph: DslGraph, topic: string, options: SourceOptions): TablePlan {
+export function addSourceTable(
+  graph: DslGraph,
+  topic: string,
+  options: DslSourceOptions,
+): TablePlan {
   checkName('topic', topic)
   checkOptions('table()', options, [...SOURCE_OPTIONS, 'materialized'])
   const store = planStore(graph, topic, parseMaterialized('table()', options.materialized), options)
@@ -61,7 +65,7 @@ export function addSourceTable(graph: DslGraph, topic: string, options: SourceOp
 }
 
 /** Returns the name of the table's store. */
-export function addGlobalTable(graph: DslGraph, topic: string, options: SourceOptions): string {
+export function addGlobalTable(graph: DslGraph, topic: string, options: DslSourceOptions): string {
   checkName('topic', topic)
   checkOptions('globalTable()', options, [...GLOBAL_OPTIONS, 'materialized'])
   const { materialized, ...consumed } = options
@@ -103,7 +107,7 @@ function addSource(
   graph: DslGraph,
   name: string,
   topics: Topics,
-  options: SourceOptions,
+  options: DslSourceOptions,
 ): StreamPlan {
   const { keySerde, valueSerde, offsetReset } = options
   const timestampExtractor = checkExtractor(options)

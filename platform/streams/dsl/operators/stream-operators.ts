@@ -235,7 +235,7 @@ export function checkPartitioner(role: string, option: unknown): StreamPartition
 }
 
 /** The node of `split()`, to which branches are added one at a time. */
-export class Splitter {
+export class BranchSplitter {
   readonly branches = new Map<string, StreamPlan>()
   readonly #stream: StreamPlan
   readonly #routes: { readonly child: string; readonly predicate: Callback }[] = []

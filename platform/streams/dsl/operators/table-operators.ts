@@ -1,6 +1,6 @@
 // The operators that create a table from a stream, derive a table from a table, or end one.
 import { ConfigError } from '../../../../src/base/errors.ts'
-import type { Change } from '../../api/record.ts'
+import type { TableUpdate } from '../../api/record.ts'
 import { checkCallback, checkOptions, isNull } from '../api/arguments.ts'
 import type { Named } from '../api/options.ts'
 import { forwardAs, type Operator } from '../graph/dsl-graph.ts'
@@ -13,7 +13,7 @@ import {
 import {
   inheritSerdes,
   type OperatorOptions,
-  type Plan,
+  type DslPlan,
   type SerdePair,
   type StreamPlan,
   type TableLookup,
@@ -40,7 +40,7 @@ export function tableSource(storeName: string | null, oldValues: OldValues): Ope
 }
 
 /** As in Java, the table has a store only if the store is named or another operator needs it. */
-export function addTableSource(input: Plan, name: string, plan: StorePlan): TablePlan {
+export function addTableSource(input: DslPlan, name: string, plan: StorePlan): TablePlan {
   const { graph, sources } = input
   const { queryableStoreName } = plan
   const store = keyValueStore(plan)
@@ -81,7 +81,7 @@ export function addToTable(stream: StreamPlan, options: OperatorOptions): TableP
 export function addToStream(table: TablePlan, options: Named): StreamPlan {
   checkOptions('toStream()', options, ['name'])
   const { graph, sources, keySerde, valueSerde } = table
-  const node = graph.addOperator<Change<unknown>>(
+  const node = graph.addOperator<TableUpdate<unknown>>(
     graph.nodeName('KTABLE-TOSTREAM', options.name),
     [table.node],
     (context) => (record) => forwardAs(context, record, record.key, record.value.newValue),
@@ -181,7 +181,7 @@ function deriveUpdates(
   { derive, isFilter }: Derivation,
   storeName: string | null,
   oldValues: OldValues,
-): Operator<Change<unknown>> {
+): Operator<TableUpdate<unknown>> {
   const apply = (value: unknown, key: unknown): unknown =>
     value === null ? null : derive(value, key)
   return (context) => {

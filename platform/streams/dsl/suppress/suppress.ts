@@ -1,5 +1,5 @@
 import { StreamsError, TopologyError } from '../../api/errors.ts'
-import type { Change, Windowed } from '../../api/record.ts'
+import type { TableUpdate, Windowed } from '../../api/record.ts'
 import type { StoreBuilder } from '../../api/store-builder.ts'
 import { describeValue } from '../../serdes/value-checks.ts'
 import { Stores } from '../../state/stores.ts'
@@ -57,12 +57,12 @@ function suppress(
   storeName: string,
   { kind, maxRecords, maxBytes, whenFull }: Suppressed,
   delayMs: number,
-): Operator<Change<unknown>> {
+): Operator<TableUpdate<unknown>> {
   const isFinal = kind === 'untilWindowCloses'
   return (context) => {
     const buffer = context.getStateStore<SuppressionBuffer>(storeName)
     let streamTimeMs = -1
-    const emit = (key: unknown, value: Change<unknown>): void => {
+    const emit = (key: unknown, value: TableUpdate<unknown>): void => {
       // No earlier result of the window was emitted, so a tombstone would delete nothing.
       if (isFinal && value.newValue === null) return
       const { timestampMs, headers } = context.current

@@ -1,6 +1,6 @@
 import { present } from '../../../../src/base/assert.ts'
 import { hashMapOrder } from '../../../../src/base/java-hash-map.ts'
-import type { Change } from '../../api/record.ts'
+import type { TableUpdate } from '../../api/record.ts'
 import { deserializeOrNull, serializeOrNull, type Serde } from '../../api/serde.ts'
 import type { ChangelogRecord, OpenStore, StoreContext } from '../../api/store-builder.ts'
 import { encodeInt64, toBuffer, toByteString } from '../../state/byte-strings.ts'
@@ -52,7 +52,7 @@ export class SuppressionBuffer implements OpenStore<SuppressionBuffer> {
   }
 
   /** Buffers an update by the current record. A key keeps the time of its first update. */
-  put(timeMs: number, recordKey: unknown, change: Change<unknown>): void {
+  put(timeMs: number, recordKey: unknown, change: TableUpdate<unknown>): void {
     const { changelogTopic, current } = this.#context
     const { origin, timestampMs, headers } = current
     const key = this.#serializeKey(recordKey)
@@ -82,7 +82,7 @@ export class SuppressionBuffer implements OpenStore<SuppressionBuffer> {
   }
 
   /** Removes the oldest update, and passes it to `emit` with its record as the current record. */
-  evict(emit: (key: unknown, change: Change<unknown>) => void): void {
+  evict(emit: (key: unknown, change: TableUpdate<unknown>) => void): void {
     const { changelogTopic, current } = this.#context
     const key = present(this.#oldestKey(), 'a buffered key')
     const update = present(this.#updates.get(key), 'a buffered update')

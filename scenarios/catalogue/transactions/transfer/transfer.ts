@@ -8,7 +8,7 @@ import { realPorts } from '../../../../fixture/launch/real-ports.ts'
 import { createClient, type Client } from '../../../../src/client/index.ts'
 import { until } from '../../../../src/real/until.ts'
 import { judgedBy, verify, type EvidenceChecks } from '../../lib/program-checks.ts'
-import type { Program } from '../../lib/scenario.ts'
+import type { ProgramScenario } from '../../lib/scenario.ts'
 import { CopyProcess } from './copy-process.ts'
 import { killInTurn, type Kills } from './kill-cycle.ts'
 import { readNumbers, writeNumbers } from './numbered-topic.ts'
@@ -44,7 +44,7 @@ const CHECKS: EvidenceChecks<Evidence> = {
  * Copies `count` records exactly once between two topics, while copiers, leaders and coordinators
  * are repeatedly killed.
  */
-export function transfer(count: number): Program {
+export function transfer(count: number): ProgramScenario {
   const scenario = defineScenario({
     cluster: {
       isolation: 'process',

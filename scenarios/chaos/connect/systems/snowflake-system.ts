@@ -3,7 +3,7 @@ import {
   loginOf,
   readVersion3,
   readVersion4,
-  Session,
+  SnowflakeSession,
   SnowflakeError,
 } from '../../../../connectors/snowflake/index.ts'
 import { toText } from '../../external/hook-output.ts'
@@ -23,9 +23,9 @@ export function snowflakeSink({ settings, scratch, topic, isFinite }: SystemPlan
     isExactlyOnce: true,
     scratch: () => {
       const login = loginOf((isVersion4 ? readVersion4 : readVersion3)(settings).values)
-      let session: Session | null = null
-      const execute = (sql: string): ReturnType<Session['execute']> =>
-        (session ??= new Session(login)).execute(sql)
+      let session: SnowflakeSession | null = null
+      const execute = (sql: string): ReturnType<SnowflakeSession['execute']> =>
+        (session ??= new SnowflakeSession(login)).execute(sql)
       const list = async () => {
         const rows = await execute(`SELECT RECORD_CONTENT FROM ${schema}.RECORDS`).catch(
           (error: unknown) => {

@@ -8,7 +8,7 @@ import { ServerSession } from './server-session.ts'
 import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 
 /** `unknown` means that another connection may hold a lock, and that the server cannot be asked. */
-export type Progress = 'running' | 'blocked' | 'unknown'
+export type RequestProgress = 'running' | 'blocked' | 'unknown'
 
 export function lockHolders(sessions: readonly ServerSession[]): ServerSession[] {
   return sessions.filter((session) => session.isIdle && session.reader?.mayHoldLocks)
@@ -17,7 +17,7 @@ export function lockHolders(sessions: readonly ServerSession[]): ServerSession[]
 export async function checkLocks(
   waiter: ServerSession,
   sessions: readonly ServerSession[],
-): Promise<Progress> {
+): Promise<RequestProgress> {
   const fallback = lockHolders(sessions).length > 0 ? 'unknown' : 'running'
   // We have no credentials, so we borrow an idle connection, which is often the lock holder's.
   const idle = sessions.find(
@@ -64,7 +64,7 @@ export class RedisMonitor {
     if (login !== null) await this.session.probe(login)
   }
 
-  async check(): Promise<Progress> {
+  async check(): Promise<RequestProgress> {
     const description = await clientCommand(this.session, 'LIST', 'ID', this.#clientId)
     return / flags=\w*b/.test(description) ? 'blocked' : 'running'
   }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import type { Clock, Timer } from '../../../../src/ports/clock.ts'
 import type { Address, Connection, ConnectionHandler } from '../../../../src/ports/network.ts'
-import { checkLocks, lockHolders, RedisMonitor, type Progress } from './blocked-requests.ts'
+import { checkLocks, lockHolders, RedisMonitor, type RequestProgress } from './blocked-requests.ts'
 import type { ClientMessage } from './messages.ts'
 import { isMysqlGreeting } from './mysql-responses.ts'
 import { OutsideConnection } from './outside-connection.ts'
@@ -11,7 +11,7 @@ import {
   createSplitter,
   UNKNOWN_PROTOCOL,
   type Protocol,
-  type Splitter,
+  type ProtocolSplitter,
 } from './protocols.ts'
 import { RedisClock } from './redis-clock.ts'
 import { RedisResponses } from './redis.ts'
@@ -60,7 +60,7 @@ interface Link {
   readonly clock: Clock
   readonly connection: OutsideConnection
   readonly session: ServerSession
-  readonly splitter: Splitter
+  readonly splitter: ProtocolSplitter
   readonly unsent: ClientMessage[]
   inFlight: InFlight | null
   monitor: RedisMonitor | null
@@ -310,7 +310,7 @@ export class OutsideServer {
     throw responseTimeout()
   }
 
-  #block(link: Link, request: InFlight, progress: Progress): void {
+  #block(link: Link, request: InFlight, progress: RequestProgress): void {
     const { timers, timeoutMs } = request
     request.graceMs = 0
     if (progress === 'unknown')

@@ -60,7 +60,7 @@ export function protocolOf(address: string): Protocol | null {
   return protocol
 }
 
-export class Splitter {
+export class ProtocolSplitter {
   /** Null until it is recognised. */
   protocol: Protocol | null
   /** Why the stream cannot be decoded. Its bytes then pass through without requests. */
@@ -129,8 +129,8 @@ export class Splitter {
 }
 
 /** For one connection. Without a protocol, it is recognised from the first bytes. */
-export function createSplitter(protocol: Protocol | null): Splitter {
-  return new Splitter(protocol)
+export function createSplitter(protocol: Protocol | null): ProtocolSplitter {
+  return new ProtocolSplitter(protocol)
 }
 
 export function createResponseReader(protocol: Protocol): ResponseReader {

@@ -6,7 +6,7 @@ import { describeRequest, isWithinSession } from '../../../../fixture/internal.t
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { Traffic } from '../../watch/traffic.ts'
 import { interpretOnce } from '../../watch/observed-facts.ts'
-import type { Incarnation } from './incarnation.ts'
+import type { ProcessIncarnation } from './incarnation.ts'
 import type { Fate } from './tapped-connection.ts'
 
 const CORRELATION_ID_AT = 4
@@ -20,14 +20,14 @@ const IDLE_WAIT_MS = 500
 type Respond = Parameters<RequestExchange['handle']>[0]
 
 export interface SentRequest {
-  readonly sender: Incarnation
+  readonly sender: ProcessIncarnation
   readonly fate: Fate
   readonly site: string | undefined
 }
 
 export class BrokerTap {
   /** Returns false if the request must not reach the broker. */
-  onTransactionalId: (id: string, sender: Incarnation) => boolean = () => true
+  onTransactionalId: (id: string, sender: ProcessIncarnation) => boolean = () => true
   /** Passes a request of the service that no fault rejects to its broker. */
   handle = (exchange: RequestExchange, respond: Respond): void => exchange.handle(respond)
   readonly #traffic: Traffic

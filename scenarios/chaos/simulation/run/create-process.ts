@@ -3,7 +3,7 @@ import { ConfigError } from '../../../../src/base/errors.ts'
 import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import type { TimerWatch } from '../../../sandbox/diagnostics/timer-watch.ts'
 import type { FileSystem } from '../../../sandbox/files/file-system.ts'
-import type { Program } from '../../../sandbox/modules/program.ts'
+import type { CompiledService } from '../../../sandbox/modules/program.ts'
 import { ServiceProcess } from '../../../sandbox/service-process.ts'
 import { NotSimulatedError } from '../../../../src/base/not-simulated-error.ts'
 import type { SourceLine } from '../../../sandbox/runtime.ts'
@@ -13,7 +13,7 @@ import { expectationsOf } from '../../scenario-fields.ts'
 import type { Scenario } from '../../scenario.ts'
 import type { Driver } from './driver.ts'
 import { formatSite, type EffectLog } from './effect-log.ts'
-import type { Incarnation } from './incarnation.ts'
+import type { ProcessIncarnation } from './incarnation.ts'
 import type { ServiceNetwork } from './service-network.ts'
 
 /** What the processes of a run share. */
@@ -21,7 +21,7 @@ export interface Surroundings {
   readonly scenario: Scenario
   readonly driver: Driver
   readonly history: Recorder
-  readonly program: Program
+  readonly program: CompiledService
   readonly files: FileSystem
   readonly network: ServiceNetwork
   readonly effects: EffectLog
@@ -32,7 +32,7 @@ export interface Surroundings {
   readonly onOutput: ((text: string) => void) | undefined
 }
 
-export interface Launch {
+export interface ProcessLaunch {
   readonly pid: number
   readonly env: Record<string, string>
   /** `how` is such as "exited with code 1". */
@@ -40,9 +40,9 @@ export interface Launch {
 }
 
 export function createProcess(
-  owner: Incarnation,
+  owner: ProcessIncarnation,
   surroundings: Surroundings,
-  { pid, env, onExit }: Launch,
+  { pid, env, onExit }: ProcessLaunch,
 ): ServiceProcess {
   const { driver, history, program, files, network, effects, callSites, onOutput } = surroundings
   const { ports, name } = owner.instance.machine

@@ -1,15 +1,15 @@
 import { relative } from 'node:path'
 import type { SourceLine } from '../../../sandbox/runtime.ts'
 import type { Recorder } from '../../history/recorder.ts'
-import { describeEffect, isLocal, signatureOf, type Effect, type Point } from '../effect.ts'
+import { describeEffect, isLocal, signatureOf, type Effect, type FaultPoint } from '../effect.ts'
 import type { Driver } from './driver.ts'
-import type { Incarnation } from './incarnation.ts'
+import type { ProcessIncarnation } from './incarnation.ts'
 import { PROCEED, type Action, type Fate } from './tapped-connection.ts'
 
 /** An effect at the moment before it happens. */
 export interface Occurrence {
-  readonly point: Point
-  readonly sender: Incarnation
+  readonly point: FaultPoint
+  readonly sender: ProcessIncarnation
   /** Such as `billing.ts:41`. Only the run that explains a result has it. */
   readonly site: string | undefined
   /** Clauses about this effect, and about the previous write of its process. */
@@ -20,7 +20,7 @@ export interface Occurrence {
 /** Numbers the effects of a run, and lets the faults decide their fate. */
 export class EffectLog {
   /** The effects until `close`, without the reads that only repeat an earlier one. */
-  readonly points: Point[] = []
+  readonly points: FaultPoint[] = []
   /** The number of effects until `close`. */
   count = 0
   /** The first write of each signature until `close`. */
@@ -33,7 +33,7 @@ export class EffectLog {
   readonly #readsSinceWrite = new Set<string>()
   readonly #ordinals = new Map<string, number>()
   readonly #logs = new Set<string>()
-  readonly #lastWrites = new Map<Incarnation, string>()
+  readonly #lastWrites = new Map<ProcessIncarnation, string>()
   #isOpen = true
   #isIdle = false
 
@@ -55,7 +55,11 @@ export class EffectLog {
   }
 
   /** `channel` identifies the connection. */
-  add(sender: Incarnation, action: Action, channel = 0): { fate: Fate; site: string | undefined } {
+  add(
+    sender: ProcessIncarnation,
+    action: Action,
+    channel = 0,
+  ): { fate: Fate; site: string | undefined } {
     const { effect, data } = action
     const site = this.#findSite(sender)
     const text = `${site ?? 'the service'} ${action.text ?? describeEffect(effect)}`
@@ -92,7 +96,7 @@ export class EffectLog {
     signature: string,
     channel: number,
     site: string | undefined,
-  ): Point {
+  ): FaultPoint {
     const ordinal = (this.#ordinals.get(signature) ?? 0) + 1
     this.#ordinals.set(signature, ordinal)
     this.count += 1
@@ -113,7 +117,7 @@ export class EffectLog {
     return point
   }
 
-  #findSite({ process }: Incarnation): string | undefined {
+  #findSite({ process }: ProcessIncarnation): string | undefined {
     if (this.#directory === null) return undefined
 
     const site = process.callSite()

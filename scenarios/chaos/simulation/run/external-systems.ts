@@ -1,7 +1,7 @@
 // The sinks, the servers and the workload of a simulated run.
 import { resolve } from 'node:path'
 import type { Network } from '../../../../src/ports/network.ts'
-import type { Program } from '../../../sandbox/modules/program.ts'
+import type { CompiledService } from '../../../sandbox/modules/program.ts'
 import type { FileSystem } from '../../../sandbox/files/file-system.ts'
 import { httpOn } from '../../../sandbox/network/network-modules.ts'
 import { ADMIN_MACHINE } from '../../../simulator/plan/cluster-nodes.ts'
@@ -34,7 +34,7 @@ type Read = () => Promise<readonly SinkRow[]>
 
 export interface ExternalOptions {
   readonly scenario: Scenario
-  readonly program: Program
+  readonly program: CompiledService
   readonly driver: Driver
   readonly network: ServiceNetwork
   readonly files: FileSystem

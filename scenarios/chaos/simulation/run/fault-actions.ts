@@ -12,7 +12,7 @@ import type { Recorder } from '../../history/recorder.ts'
 import type { RunClock } from '../../run-clock.ts'
 import { isLocal, type Effect } from '../effect.ts'
 import type { Occurrence } from './effect-log.ts'
-import type { Incarnation } from './incarnation.ts'
+import type { ProcessIncarnation } from './incarnation.ts'
 import type { SimulatedApp } from './simulated-app.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
 import type { Fate } from './tapped-connection.ts'
@@ -29,7 +29,7 @@ export const WORK_MS = 300
 
 export type Errors = Readonly<Partial<Record<ApiName, ErrorName>>>
 
-export interface Stage {
+export interface FaultStage {
   readonly clock: RunClock
   readonly kafka: SimulatedKafka
   readonly app: SimulatedApp
@@ -41,7 +41,7 @@ export interface Stage {
   readonly hasInput: boolean
 }
 
-export interface Firing extends Stage, Occurrence {
+export interface Firing extends FaultStage, Occurrence {
   readonly history: Recorder
   readonly number: number
   readonly log: (text: string, isUndo?: boolean) => void
@@ -151,24 +151,24 @@ export function scale(firing: Firing): Injection {
   }
 }
 
-function addInstance({ app, log }: Firing): Incarnation {
+function addInstance({ app, log }: Firing): ProcessIncarnation {
   const extra = app.add(true)
   log(`${app.nameOf(extra)} starts`)
   return extra
 }
 
-async function removeInstance(firing: Firing, extra: Incarnation): Promise<void> {
+async function removeInstance(firing: Firing, extra: ProcessIncarnation): Promise<void> {
   if (!extra.isRunning) return
 
   firing.log(`${firing.app.nameOf(extra)} gets SIGTERM`, true)
   await restart({ ...firing, sender: extra }, GRACE_MS)
 }
 
-async function awaitWork(firing: Firing, processes: readonly Incarnation[]): Promise<void> {
+async function awaitWork(firing: Firing, processes: readonly ProcessIncarnation[]): Promise<void> {
   const { clock } = firing
   const sinceMs = clock.nowMs()
   // A consumer asks for its offsets after each new assignment.
-  const hasWorked = (each: Incarnation): boolean =>
+  const hasWorked = (each: ProcessIncarnation): boolean =>
     firing.hasInput ? each.hasSentSince(sinceMs, 'OffsetFetch') : each.listening.size > 0
   const isOver = (): boolean =>
     processes.every((each) => !each.isRunning) || processes.some(hasWorked)

@@ -2,12 +2,12 @@ import { present } from '../../../../src/base/assert.ts'
 import { FAULT_KINDS } from '../../faults/fault-kinds.ts'
 import { isActive, type FaultOutcome, type Fired } from '../../history/fault-record.ts'
 import type { Recorder } from '../../history/recorder.ts'
-import type { Point } from '../effect.ts'
+import type { FaultPoint } from '../effect.ts'
 import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
 import { isReached, type PlannedFault } from '../run-plan.ts'
 import type { Driver } from './driver.ts'
 import type { Occurrence } from './effect-log.ts'
-import type { Injection, Stage } from './fault-actions.ts'
+import type { Injection, FaultStage } from './fault-actions.ts'
 import { PROCEED, type Fate } from './tapped-connection.ts'
 
 /** A request has met its fault within this time. */
@@ -16,14 +16,14 @@ const ROUND_TRIP_MS = 20
 export interface TriggerOptions {
   readonly driver: Driver
   readonly history: Recorder
-  readonly stage: Stage
+  readonly stage: FaultStage
   readonly log: (text: string, fault: number, isUndo: boolean) => void
 }
 
 /** Fires the faults of a plan, in their order, at their effects. */
 export class FaultTrigger {
   /** Where each fault has fired so far. */
-  readonly hits: Point[] = []
+  readonly hits: FaultPoint[] = []
   readonly #faults: readonly PlannedFault[]
   readonly #options: TriggerOptions
   readonly #active = new Map<
@@ -53,7 +53,7 @@ export class FaultTrigger {
   }
 
   /** Two broker failures at once could lose records that Kafka does not promise to keep. */
-  #isDue(fault: PlannedFault, point: Point): boolean {
+  #isDue(fault: PlannedFault, point: FaultPoint): boolean {
     const { name } = fault
     if (!isReached(fault, point) || !FAULT_TABLE[name].appliesTo(point)) return false
     return !failsBroker(name) || ![...this.#active.values()].some((each) => failsBroker(each.name))

@@ -10,13 +10,13 @@ export interface SimulatedInstance {
   readonly machine: SimNode
   /** Whether a fault has added it. */
   readonly isExtra: boolean
-  current: Incarnation | null
+  current: ProcessIncarnation | null
   startedMs: number
   crashesInARow: number
 }
 
 /** One process of an instance. */
-export class Incarnation {
+export class ProcessIncarnation {
   readonly instance: SimulatedInstance
   readonly process: ServiceProcess
   readonly listening = new Set<number>()
@@ -26,7 +26,10 @@ export class Incarnation {
   readonly sentMs = new Map<ApiName, number>()
   #output = ''
 
-  constructor(instance: SimulatedInstance, createProcess: (owner: Incarnation) => ServiceProcess) {
+  constructor(
+    instance: SimulatedInstance,
+    createProcess: (owner: ProcessIncarnation) => ServiceProcess,
+  ) {
     this.instance = instance
     this.process = createProcess(this)
   }

@@ -7,14 +7,14 @@ import {
 } from '../../../../failures/history/messages/index.ts'
 import { FrameDecoder } from '../../../../src/wire/frame.ts'
 import type { ApiName } from '../../../../src/wire/request.ts'
-import type { Message, Splitter } from './tapped-connection.ts'
+import type { TappedMessage, SplitMessages } from './tapped-connection.ts'
 
 const MAX_FRAME_BYTES = 2 ** 31 - 1
 const SIZE_BYTES = 4
 const WRITES = new Set<string>(['Produce', 'OffsetCommit', 'TxnOffsetCommit', 'EndTxn'])
 
-export function createKafkaSplitter(broker: number, nameOf: TopicNames): Splitter {
-  const messages: Message[] = []
+export function createKafkaSplitter(broker: number, nameOf: TopicNames): SplitMessages {
+  const messages: TappedMessage[] = []
   const decoder = new FrameDecoder(MAX_FRAME_BYTES, (frame) => {
     const bytes = Buffer.allocUnsafe(SIZE_BYTES + frame.length)
     bytes.writeInt32BE(frame.length)
@@ -29,7 +29,11 @@ export function createKafkaSplitter(broker: number, nameOf: TopicNames): Splitte
   }
 }
 
-function recognize(frame: Buffer, broker: number, nameOf: TopicNames): Omit<Message, 'bytes'> {
+function recognize(
+  frame: Buffer,
+  broker: number,
+  nameOf: TopicNames,
+): Omit<TappedMessage, 'bytes'> {
   const header = readHeader(frame)
   if (header === null) return { action: null }
 

@@ -2,7 +2,7 @@
 import { KafketteError, messageOf } from '../../../../src/base/errors.ts'
 import { ASSIGNMENT_MS } from '../../app-session.ts'
 import { withOutput } from '../../app/application.ts'
-import type { Baseline } from '../../baseline.ts'
+import type { LearnedBaseline } from '../../baseline.ts'
 import { formatMs } from '../../format-ms.ts'
 import { eventsOf } from '../../history/history.ts'
 import type { Recorder } from '../../history/recorder.ts'
@@ -11,7 +11,7 @@ import type { InputPlan } from '../../input/input-records.ts'
 import { WorkloadFeed } from '../../input/workload-feed.ts'
 import { quote } from '../../record-id.ts'
 import type { HttpWorkload, Input } from '../../scenario.ts'
-import { Findings } from '../../verdict/findings.ts'
+import { HistoryFindings } from '../../verdict/findings.ts'
 import type { BaselineWatchOptions } from '../../watch/baseline-watch.ts'
 import { COMMIT_MS } from '../../watch/completion.ts'
 import { QuietTimer } from '../../watch/quiet-timer.ts'
@@ -32,7 +32,7 @@ export interface SampleOptions {
   readonly subject: Subject
   readonly plan: RunPlan
   readonly inputPlan: InputPlan
-  readonly baseline: Baseline | 'learning' | null
+  readonly baseline: LearnedBaseline | 'learning' | null
   /** One write of each signature that the baseline had. */
   readonly usualWrites: readonly Effect[]
   readonly driver: Driver
@@ -184,7 +184,7 @@ export class Sample {
       await trigger.awaitUndone()
       await reader.read()
 
-      const findings = new Findings(history, rules)
+      const findings = new HistoryFindings(history, rules)
       const missing = findings.gaps.length
       const lagging = findings.findLagging(findings.last).length
       this.isDelivered = missing === 0

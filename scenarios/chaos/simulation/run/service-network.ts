@@ -15,13 +15,13 @@ import { createSplitter, type Protocol } from '../outside/protocols.ts'
 import type { BrokerTap } from './broker-tap.ts'
 import type { EffectLog } from './effect-log.ts'
 import { createKafkaSplitter } from './kafka-requests.ts'
-import type { Incarnation } from './incarnation.ts'
+import type { ProcessIncarnation } from './incarnation.ts'
 import {
   PROCEED,
   TappedConnection,
   type Fate,
-  type Message,
-  type Splitter,
+  type TappedMessage,
+  type SplitMessages,
   type TapOptions,
 } from './tapped-connection.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
@@ -43,7 +43,7 @@ type OnStray = (stray: Stray, site: SourceLine | null) => void
 
 interface Route {
   readonly connect: Connect
-  readonly createSplitter: () => Splitter
+  readonly createSplitter: () => SplitMessages
 }
 
 export class ServiceNetwork {
@@ -100,7 +100,7 @@ export class ServiceNetwork {
   }
 
   /** A connection to an unknown address opens too, because its first bytes show what the service expects. */
-  canReach(sender: Incarnation, address: Parameters<Runtime['canReach']>[0]): boolean {
+  canReach(sender: ProcessIncarnation, address: Parameters<Runtime['canReach']>[0]): boolean {
     const { host, port, mustExist = false } = address
     if (this.#findBroker({ host, port: port ?? CLIENT_PORT }) !== undefined) return true
     if (port === undefined) return this.#hosts.has(normalize(host))
@@ -110,7 +110,7 @@ export class ServiceNetwork {
   }
 
   /** The network of one process. */
-  mount(sender: Incarnation, ports: NodePorts, onStray: OnStray): Network {
+  mount(sender: ProcessIncarnation, ports: NodePorts, onStray: OnStray): Network {
     return {
       connect: (address, handler) => {
         const known = this.#routes.get(keyOf(address)) ?? this.#findBroker(address)
@@ -143,7 +143,7 @@ export class ServiceNetwork {
   /** Only a Kafka client gets through. With `--port`, any address that it has is a bootstrap server. */
   #routeStray(
     address: Address,
-    sender: Incarnation,
+    sender: ProcessIncarnation,
     { clock }: NodePorts,
     onStray: OnStray,
   ): Route {
@@ -164,7 +164,7 @@ export class ServiceNetwork {
       identify({ kind: KAFKA_PORT.test(`${address.port}`) ? 'broker' : 'server' }),
     )
 
-    const splitFirst: Splitter = (bytes) => {
+    const splitFirst: SplitMessages = (bytes) => {
       if (kind === undefined) identify(recognizeClient(bytes))
       return kind === 'broker' ? split(bytes) : []
     }
@@ -177,9 +177,9 @@ export class ServiceNetwork {
   }
 
   #tap(
-    sender: Incarnation,
+    sender: ProcessIncarnation,
     { clock }: NodePorts,
-    split: Splitter,
+    split: SplitMessages,
     open: (handler: ConnectionHandler) => Connection,
   ): TappedConnection {
     this.#channels += 1
@@ -233,7 +233,7 @@ function keyOf({ host, port }: Address): string {
   return `${normalize(host)}:${port}`
 }
 
-function createDependencySplitter(dependency: string, protocol: Protocol | null): Splitter {
+function createDependencySplitter(dependency: string, protocol: Protocol | null): SplitMessages {
   const splitter = createSplitter(protocol)
 
   return (chunk) =>
@@ -246,7 +246,7 @@ function createDependencySplitter(dependency: string, protocol: Protocol | null)
 }
 
 /** A server begins each response with a write of its own. */
-function splitResponses(bytes: Buffer): readonly Message[] {
+function splitResponses(bytes: Buffer): readonly TappedMessage[] {
   const [, status] = STATUS_LINE.exec(bytes.toString('latin1', 0, 12)) ?? []
   if (status === undefined) return [{ bytes, action: null }]
 

@@ -18,7 +18,7 @@ import type { ProcessEntry } from '../../history/evidence.ts'
 import { hasFired } from '../../history/fault-record.ts'
 import { quote } from '../../record-id.ts'
 import { commandOf, inputOf } from '../../scenario-fields.ts'
-import { Incarnation, type SimulatedInstance } from './incarnation.ts'
+import { ProcessIncarnation, type SimulatedInstance } from './incarnation.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
 import { createProcess, type Surroundings } from './create-process.ts'
 
@@ -44,10 +44,10 @@ export class SimulatedApp implements Application {
   readonly instances: SimulatedInstance[] = []
   crashes = 0
   readonly #options: SimulatedAppOptions
-  readonly #transactionOwners = new Map<string, Incarnation>()
-  readonly #exits = new Map<Incarnation, Promise<void>>()
+  readonly #transactionOwners = new Map<string, ProcessIncarnation>()
+  readonly #exits = new Map<ProcessIncarnation, Promise<void>>()
   #env: Readonly<Record<string, string>> = {}
-  #lastToCrash: Incarnation | undefined
+  #lastToCrash: ProcessIncarnation | undefined
   #isStopped = false
 
   constructor(options: SimulatedAppOptions) {
@@ -62,7 +62,7 @@ export class SimulatedApp implements Application {
   }
 
   /** The processes to which a load balancer would send requests. */
-  get serving(): readonly Incarnation[] {
+  get serving(): readonly ProcessIncarnation[] {
     return this.instances.flatMap(({ current, machine }) =>
       current?.isRunning === true && !machine.isPaused ? current : [],
     )
@@ -84,7 +84,7 @@ export class SimulatedApp implements Application {
   }
 
   /** An extra instance is never restarted. */
-  add(isExtra: boolean): Incarnation {
+  add(isExtra: boolean): ProcessIncarnation {
     const number = this.instances.length + 1
     const machine = this.#options.driver.world.node(`app-${number}`)
     machine.mayAwait = true
@@ -103,7 +103,7 @@ export class SimulatedApp implements Application {
   }
 
   /** Sends SIGTERM, and SIGKILL after `graceMs`. With 0, the process has ended when this returns. */
-  async end(target: Incarnation, graceMs: number): Promise<void> {
+  async end(target: ProcessIncarnation, graceMs: number): Promise<void> {
     const { process, instance } = target
     if (!process.isAlive) return
 
@@ -118,7 +118,7 @@ export class SimulatedApp implements Application {
   }
 
   /** Ends the sessions of a process that has exited, and starts its successor. */
-  async replace(ended: Incarnation, onStart?: () => void): Promise<void> {
+  async replace(ended: ProcessIncarnation, onStart?: () => void): Promise<void> {
     const { driver, kafka } = this.#options
     const { instance } = ended
 
@@ -157,7 +157,7 @@ export class SimulatedApp implements Application {
   }
 
   /** Returns false for an extra instance that would fence the others, which shows that it must not run. */
-  claimTransactionalId(id: string, claimant: Incarnation): boolean {
+  claimTransactionalId(id: string, claimant: ProcessIncarnation): boolean {
     const owner = this.#transactionOwners.get(id)
     const extra = [claimant, owner].find((each) => each?.instance.isExtra)
 
@@ -180,7 +180,7 @@ export class SimulatedApp implements Application {
   }
 
   /** For messages, at the start of a sentence. */
-  nameOf({ instance }: Incarnation): string {
+  nameOf({ instance }: ProcessIncarnation): string {
     return this.instances.length > 1 ? `Instance ${instance.number}` : 'The application'
   }
 
@@ -202,7 +202,7 @@ export class SimulatedApp implements Application {
     }
   }
 
-  #launch(instance: SimulatedInstance): Incarnation {
+  #launch(instance: SimulatedInstance): ProcessIncarnation {
     const { scenario, program, driver } = this.#options
     const env = {
       ...program.command.env,
@@ -218,7 +218,7 @@ export class SimulatedApp implements Application {
       driver.ports.clock.after(0, 'app.exited', exit.resolve)
     }
     const launch = { env, onExit, pid: FIRST_PID + this.#exits.size }
-    const started = new Incarnation(instance, (owner) =>
+    const started = new ProcessIncarnation(instance, (owner) =>
       createProcess(owner, this.#options, launch),
     )
 
@@ -230,13 +230,13 @@ export class SimulatedApp implements Application {
     return started
   }
 
-  #onExit(ended: Incarnation, message: string): void {
+  #onExit(ended: ProcessIncarnation, message: string): void {
     const { instance, isEnding, output } = ended
     this.#record(instance, 'exited', isEnding ? undefined : { message, output })
     if (!isEnding) this.#options.driver.spawn(this.#recover(ended, message))
   }
 
-  async #recover(ended: Incarnation, failure: string): Promise<void> {
+  async #recover(ended: ProcessIncarnation, failure: string): Promise<void> {
     const { scenario, driver, history, log } = this.#options
     const { instance } = ended
     if (instance.isExtra) {
@@ -265,7 +265,7 @@ export class SimulatedApp implements Application {
   }
 
   /** Until its timeout, an open transaction would hide every later output of its partitions. */
-  async #abortTransactions(ended: Incarnation): Promise<void> {
+  async #abortTransactions(ended: ProcessIncarnation): Promise<void> {
     const { driver, kafka } = this.#options
     if (this.#transactionOwners.size === 0) return
 

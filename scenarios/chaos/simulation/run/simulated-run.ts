@@ -4,7 +4,7 @@ import { KafketteError, messageOf } from '../../../../src/base/errors.ts'
 import type { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
 import { TimerWatch, type ServiceTimer } from '../../../sandbox/diagnostics/timer-watch.ts'
 import { FileSystem } from '../../../sandbox/files/file-system.ts'
-import type { Program } from '../../../sandbox/modules/program.ts'
+import type { CompiledService } from '../../../sandbox/modules/program.ts'
 import type { SimCluster } from '../../../simulator/cluster/sim-cluster.ts'
 import type { Learned, RunResult } from '../../app-outcome.ts'
 import { patienceMsOf, rulesOf } from '../../app-session.ts'
@@ -23,15 +23,15 @@ import type { Input } from '../../scenario.ts'
 import { judge } from '../../verdict/judge.ts'
 import type { Rules } from '../../verdict/rules.ts'
 import { findSkips, NO_SKIPS } from '../../verdict/skipped-inputs.ts'
-import { Target } from '../../verdict/target.ts'
+import { OutputTarget } from '../../verdict/target.ts'
 import { BaselineWatch, type BaselineWatchOptions } from '../../watch/baseline-watch.ts'
 import { Completion } from '../../watch/completion.ts'
 import { awaitFirstOutput } from '../../watch/first-output.ts'
 import { Outputs } from '../../watch/outputs.ts'
-import { Progress } from '../../watch/progress.ts'
-import { Reader } from '../../watch/reader.ts'
+import { ApplicationProgress } from '../../watch/progress.ts'
+import { OutputReader } from '../../watch/reader.ts'
 import { Traffic } from '../../watch/traffic.ts'
-import type { Effect, Point } from '../effect.ts'
+import type { Effect, FaultPoint } from '../effect.ts'
 import { FAULT_TABLE } from '../fault-table.ts'
 import { BrokerTap } from './broker-tap.ts'
 import { Driver } from './driver.ts'
@@ -59,7 +59,7 @@ export interface SimulatedRunOptions extends Pick<
   SampleOptions,
   'subject' | 'plan' | 'baseline' | 'usualWrites'
 > {
-  readonly program: Program
+  readonly program: CompiledService
   readonly registry: RealRegistry | null
   /** How many markers it takes for one partition to use every route. */
   readonly cycle: number
@@ -76,8 +76,8 @@ export interface SimulatedRunOptions extends Pick<
 export interface SimulatedResult extends RunResult {
   readonly traceHash: string
   readonly effects: number
-  readonly points: readonly Point[]
-  readonly hits: readonly Point[]
+  readonly points: readonly FaultPoint[]
+  readonly hits: readonly FaultPoint[]
   readonly writes: readonly Effect[]
   readonly missedWrites: readonly Effect[]
   readonly isSampleDelivered: boolean
@@ -343,7 +343,7 @@ export class SimulatedRun {
         'sink' in expectation
           ? await this.#external.openSink(expectation.sink as SimulatedSink)
           : undefined
-      const target = new Target(expectation, {
+      const target = new OutputTarget(expectation, {
         sinkName: sink?.name,
         firstId: input === null || isGenerated(input) ? plan.firstId : null,
         earlierIds,
@@ -368,12 +368,12 @@ export class SimulatedRun {
       source,
       feed: source instanceof InputFeed ? source : null,
     }
-    const progress = new Progress(this.#traffic, this.#outputs)
+    const progress = new ApplicationProgress(this.#traffic, this.#outputs)
 
     return {
       ...parts,
       app: this.#app,
-      reader: new Reader({ ...parts, environment: this.#kafka, progress }),
+      reader: new OutputReader({ ...parts, environment: this.#kafka, progress }),
       isList: input !== null && !isGenerated(input),
       lingerMs: Math.min(LINGER_MS, subject.timeoutMs / 2),
       patienceMs: patienceMsOf({ ...subject, baseline }, this.#rules),

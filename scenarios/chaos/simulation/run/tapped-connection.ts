@@ -13,13 +13,13 @@ export interface Action {
   readonly text?: string | undefined
 }
 
-export interface Message {
+export interface TappedMessage {
   readonly bytes: Buffer
   readonly action: Action | null
   readonly correlationId?: number
 }
 
-export type Splitter = (bytes: Buffer) => readonly Message[]
+export type SplitMessages = (bytes: Buffer) => readonly TappedMessage[]
 
 /** What happens to an effect. `fail` is a connection reset or an I/O error. */
 export type Fate =
@@ -33,8 +33,8 @@ export const PROCEED: Fate = { kind: 'proceed' }
 export interface TapOptions {
   /** The clock of the service's machine, whose timers wait while it is paused. */
   readonly clock: Clock
-  readonly split: Splitter
-  readonly decide: (action: Action, message: Message) => Fate
+  readonly split: SplitMessages
+  readonly decide: (action: Action, message: TappedMessage) => Fate
   readonly isAlive: () => boolean
 }
 

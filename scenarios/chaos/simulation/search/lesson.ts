@@ -1,6 +1,6 @@
 // Derives from the baseline how many inputs a search needs.
 import type { ServiceTimer } from '../../../sandbox/diagnostics/timer-watch.ts'
-import type { Baseline } from '../../baseline.ts'
+import type { LearnedBaseline } from '../../baseline.ts'
 import { isGenerated, periodOf } from '../../input/input-records.ts'
 import { inputOf } from '../../scenario-fields.ts'
 import type { SimulatedResult } from '../run/simulated-run.ts'
@@ -10,7 +10,7 @@ const WORKLOAD_RECORDS = 4
 const MAX_PARTITIONS = 6
 export const MAX_DEFAULT_SAMPLE = 40
 
-export interface Lesson {
+export interface LearnedRun {
   readonly summaries: readonly string[]
   readonly firstId: number
   /** The default number of inputs under faults, and the largest number to which it may grow. */
@@ -29,9 +29,9 @@ export interface Lesson {
 export function lessonOf(
   { scenario, kafka }: Subject,
   firstId: number,
-  baseline?: Baseline,
+  baseline?: LearnedBaseline,
   last?: SimulatedResult,
-): Lesson {
+): LearnedRun {
   const { models = [], replay = null } = baseline ?? {}
   const input = inputOf(scenario)
   const isList = input !== null && !isGenerated(input)

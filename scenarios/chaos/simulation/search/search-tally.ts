@@ -4,14 +4,14 @@ import { NO_MAINTENANCE } from '../../faults/production-faults.ts'
 import type { KindReport, SearchReport } from '../../report.ts'
 import { comparisonsOf, dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
-import { combine, type Judgement } from '../../verdict/judge.ts'
+import { combine, type RunJudgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
 import { describeWeakerKinds, FAULT_TABLE, fitsInput, type FaultName } from '../fault-table.ts'
 import { SINK_DATABASE, type Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
 import { listUnreached } from './unreached.ts'
-import type { Lesson } from './lesson.ts'
+import type { LearnedRun } from './lesson.ts'
 
 const LOCAL_PAUSE =
   'a pause between two synchronous calls, because a paused process finishes its callback'
@@ -22,7 +22,7 @@ export class SearchTally {
   /** Whether the runs leave out their final restart, which only a check for duplicates must have. */
   readonly isAbridged: boolean
   /** The sum of the runs that passed, and their number with the run without faults. */
-  judgement: Judgement
+  judgement: RunJudgement
   passes = 1
   runs = 0
   pairs = 0
@@ -105,7 +105,7 @@ export class SearchTally {
       .sort((a, b) => a.kind.localeCompare(b.kind))
   }
 
-  listUntested(lesson: Lesson): readonly string[] {
+  listUntested(lesson: LearnedRun): readonly string[] {
     const excluded = [...this.#exclusions].flatMap(([reason, all]) =>
       reason === null ? [] : `${all.join(', ')}, because ${reason}`,
     )

@@ -22,7 +22,7 @@ import { aimAt, formatReplay, type Replay, type RunPlan } from '../run-plan.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import { hasServers, type Subject } from '../subject.ts'
 import { SearchTally } from './search-tally.ts'
-import type { Lesson } from './lesson.ts'
+import type { LearnedRun } from './lesson.ts'
 import type { Trial } from './session.ts'
 import { Shrinker, violationOf } from './shrink-trial.ts'
 import { drawPairs, type Opening, type Selection } from './sweep.ts'
@@ -112,7 +112,7 @@ export class Search {
   }
 
   /** Every worker learns the same baseline, which also compiles the service. */
-  async #learn(): Promise<Lesson | RunOutcome> {
+  async #learn(): Promise<LearnedRun | RunOutcome> {
     const { scenario, timeoutMs } = this.#subject
     const { signal = new AbortController().signal, onOutput } = this.#options
     const { first, workers } = this.#pool
@@ -138,7 +138,7 @@ export class Search {
     return { ...outcome, untested, replay: compareReplay(replay, trial, this.#subject) }
   }
 
-  async #search(selection: Selection, lesson: Lesson): Promise<Result> {
+  async #search(selection: Selection, lesson: LearnedRun): Promise<Result> {
     const listing = await this.#listEffects(lesson)
     if (!hasPassed(listing)) return this.#explain(listing, lesson)
 
@@ -167,7 +167,7 @@ export class Search {
   }
 
   /** The result of a search in which every run has passed, or has an accepted cause. */
-  async #summarize(listing: Trial, tally: SearchTally, lesson: Lesson): Promise<Result> {
+  async #summarize(listing: Trial, tally: SearchTally, lesson: LearnedRun): Promise<Result> {
     const { viewer, onOutput } = this.#options
     if ((viewer ?? onOutput) !== undefined) await this.#show(listing.runPlan)
 
@@ -189,7 +189,7 @@ export class Search {
   }
 
   /** Runs without faults. A default sample grows if that makes it reach every write of the baseline. */
-  async #listEffects({ firstId, sample, maxSample, fixedInputs }: Lesson): Promise<Trial> {
+  async #listEffects({ firstId, sample, maxSample, fixedInputs }: LearnedRun): Promise<Trial> {
     const { sample: chosen } = this.#options
     if ((chosen ?? 0) > (fixedInputs ?? Infinity))
       throw new ConfigError(
@@ -295,7 +295,7 @@ export class Search {
   }
 
   /** Shrinks a violation, and repeats the run to find its source lines. */
-  async #explain(finding: Trial, { fixedInputs }: Lesson): Promise<Result> {
+  async #explain(finding: Trial, { fixedInputs }: LearnedRun): Promise<Result> {
     const violation = violationOf(finding)
     const limitMs = parseDurationMs(this.#options.shrink ?? DEFAULTS.shrink)
     const shrinker =

@@ -3,9 +3,9 @@ import type { Recording } from '../../../../dashboard/model/index.ts'
 import { present } from '../../../../src/base/assert.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { CallSites } from '../../../sandbox/diagnostics/call-sites.ts'
-import type { Program } from '../../../sandbox/modules/program.ts'
+import type { CompiledService } from '../../../sandbox/modules/program.ts'
 import { reportResults, type RunOutcome } from '../../app-outcome.ts'
-import { learnBaseline, type Baseline, type BaselineRun } from '../../baseline.ts'
+import { learnBaseline, type LearnedBaseline, type BaselineRun } from '../../baseline.ts'
 import { EarlierState } from '../../earlier-state.ts'
 import { periodOf, randomFirstId, type InputPlan } from '../../input/input-records.ts'
 import { IDS_PER_RUN } from '../../limits.ts'
@@ -21,7 +21,7 @@ import {
 import { hasServers, keepsEarlierRuns, type Subject } from '../subject.ts'
 import type { RealRegistry } from '../run/real-registry.ts'
 import { isAggregate } from '../../verdict/baseline-model.ts'
-import { lessonOf, MAX_DEFAULT_SAMPLE, type Lesson } from './lesson.ts'
+import { lessonOf, MAX_DEFAULT_SAMPLE, type LearnedRun } from './lesson.ts'
 
 /** If the IDs do not determine the outputs, every run has to feed all of these. */
 const REPLAY_RECORDS = 60
@@ -46,19 +46,19 @@ export interface Trial extends Omit<SimulatedResult, 'inputs'> {
 }
 
 export interface SessionHost {
-  readonly program: Program
+  readonly program: CompiledService
   readonly registry: RealRegistry | null
   readonly onEvent: () => void
   readonly print: (text: string) => void
 }
 
-export class Session {
+export class SearchSession {
   readonly #subject: Subject
   readonly #host: SessionHost
   readonly #needsNewIds: boolean
   readonly #firstId: number
   readonly #state: EarlierState
-  #baseline: Baseline | null = null
+  #baseline: LearnedBaseline | null = null
   #usualWrites: SimulatedResult['writes'] = []
   #cycle = 1
   #runs = 0
@@ -75,7 +75,7 @@ export class Session {
   }
 
   /** If there is no baseline to be had, it returns the outcome of the last run, and may print its output. */
-  async learn({ prints }: Pick<TrialOptions, 'prints'> = {}): Promise<Lesson | RunOutcome> {
+  async learn({ prints }: Pick<TrialOptions, 'prints'> = {}): Promise<LearnedRun | RunOutcome> {
     const { scenario, seed } = this.#subject
     if (!needsBaseline(scenario)) return lessonOf(this.#subject, this.#firstId)
 

@@ -5,7 +5,7 @@ import { APPLICATION_KINDS, FAULT_KINDS, MAINTENANCE_KINDS } from '../../faults/
 import { resolveKinds } from '../../faults/production-faults.ts'
 import { pick } from '../../faults/random-faults.ts'
 import { commandOf } from '../../scenario-fields.ts'
-import { signatureOf, type Point } from '../effect.ts'
+import { signatureOf, type FaultPoint } from '../effect.ts'
 import {
   FAULT_NAMES,
   FAULT_TABLE,
@@ -35,7 +35,7 @@ export interface Selection {
 
 export interface Single {
   readonly name: FaultName
-  readonly point: Point
+  readonly point: FaultPoint
   /** Whether an earlier single has the same fault and effect, for another record or broker. */
   readonly isRepeat: boolean
 }
@@ -43,7 +43,7 @@ export interface Single {
 /** A single fault, and the points that followed it in its run. */
 export interface Opening {
   readonly fault: PlannedFault
-  readonly later: readonly Point[]
+  readonly later: readonly FaultPoint[]
 }
 
 /** Throws `ConfigError` for a kind that a simulation does not have. */
@@ -119,14 +119,14 @@ export function findExclusion(
  * goes on to the reads. The repeats come last.
  */
 export function listSingles(
-  points: readonly Point[],
+  points: readonly FaultPoint[],
   names: readonly FaultName[],
 ): readonly Single[] {
   const singles = names.flatMap((name) => {
     const { at, appliesTo } = FAULT_TABLE[name]
     const applicable = points.filter(appliesTo)
     // A leader that is also the coordinator loses the commit together with the output.
-    const kindOf = (point: Point): string =>
+    const kindOf = (point: FaultPoint): string =>
       `${signatureOf(point)} ${name === 'leader-loss' && point.isWrite ? point.broker : ''}`
     const firsts = new Set([...Map.groupBy(applicable, kindOf).values()].map(([first]) => first))
 
@@ -152,7 +152,7 @@ export function* drawPairs(
   random: Random,
 ): Iterable<RunPlan> {
   const drawn = new Set<string>()
-  const pairOf = (fault: PlannedFault, name: FaultName, point: Point): readonly RunPlan[] => {
+  const pairOf = (fault: PlannedFault, name: FaultName, point: FaultPoint): readonly RunPlan[] => {
     const key = `${fault.name} ${fault.at} ${name} ${point.number}`
     if (drawn.has(key) || !FAULT_TABLE[name].appliesTo(point)) return []
 

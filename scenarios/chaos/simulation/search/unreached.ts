@@ -5,7 +5,7 @@ import { comparisonsOf } from '../../scenario-fields.ts'
 import { formatSite } from '../run/effect-log.ts'
 import { TIMER_TIMEOUTS } from '../run/simulated-run.ts'
 import type { Subject } from '../subject.ts'
-import type { Lesson } from './lesson.ts'
+import type { LearnedRun } from './lesson.ts'
 import type { Trial } from './session.ts'
 
 const SHOWN_WRITES = 3
@@ -14,7 +14,7 @@ const INSERT = /^(insert|replace)\b/i
 /** `listing` is the run without faults. */
 export function listUnreached(
   { scenario, command }: Subject,
-  { fullSample, fixedInputs, unfiredTimers }: Lesson,
+  { fullSample, fixedInputs, unfiredTimers }: LearnedRun,
   { runPlan: { records }, missedWrites, points }: Trial,
 ): readonly string[] {
   const texts: string[] = []
@@ -41,7 +41,10 @@ export function listUnreached(
   return [...texts, ...describeUnfired(unfiredTimers, command.cwd)]
 }
 
-function describeUnfired(timers: Lesson['unfiredTimers'], directory: string): readonly string[] {
+function describeUnfired(
+  timers: LearnedRun['unfiredTimers'],
+  directory: string,
+): readonly string[] {
   const texts = timers.map(({ delayMs, site, library = 'a library' }) => {
     const owner = site === null ? library : formatSite(site, directory)
     const timeout = `${Math.ceil(delayMs / TIMER_TIMEOUTS / 1000)}s`

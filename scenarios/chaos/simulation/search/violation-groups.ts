@@ -1,7 +1,7 @@
 // Groups the violations of a search by their cause and their source line.
 import type { Violation } from '../../report.ts'
 import { isSameViolation } from '../../shrink-schedule.ts'
-import type { Point } from '../effect.ts'
+import type { FaultPoint } from '../effect.ts'
 import { isReached, type RunPlan } from '../run-plan.ts'
 import type { Trial } from './session.ts'
 import { violationOf } from './shrink-trial.ts'
@@ -25,7 +25,7 @@ export class ViolationGroups {
    */
   readonly #byAppearance = new Map<string, Promise<Group | null>>()
   readonly #byLine = new Map<string, Group>()
-  #points: Promise<readonly Point[]> | undefined
+  #points: Promise<readonly FaultPoint[]> | undefined
 
   /** `listing` is the run without faults. */
   constructor(listing: RunPlan, onNew: (group: Group) => void) {

@@ -1,14 +1,17 @@
 // The interface between a search and its processes.
 import type { Subject } from '../subject.ts'
-import type { Session } from './session.ts'
+import type { SearchSession } from './session.ts'
 
 /** Starts the line in which a worker says why it is about to kill itself. */
 export const FATAL_PREFIX = 'kafkette-worker: '
 
 export type WorkerCalls = {
   /** Begins a session. Every subject of a worker must have the same command. */
-  learn(subject: Subject, ...args: Parameters<Session['learn']>): ReturnType<Session['learn']>
-  run: Session['run']
+  learn(
+    subject: Subject,
+    ...args: Parameters<SearchSession['learn']>
+  ): ReturnType<SearchSession['learn']>
+  run: SearchSession['run']
   /** It follows the baseline, whose records must not hit breakpoints. A run is too short not to wait. */
   awaitDebugger(flags: readonly string[]): void
   measure(): { readonly cpuMs: number; readonly heapBytes: number; readonly rssBytes: number }

@@ -5,12 +5,12 @@ import { serveCalls } from '../../../../src/real/child-calls.ts'
 import { startLoopWatchdog } from '../../../sandbox/diagnostics/loop-watchdog.ts'
 import { runOutside } from '../../../sandbox/process/context.ts'
 import { installSandbox } from '../../../sandbox/host.ts'
-import { Program } from '../../../sandbox/modules/program.ts'
+import { CompiledService } from '../../../sandbox/modules/program.ts'
 import type { SourceLine } from '../../../sandbox/runtime.ts'
 import { formatMs } from '../../format-ms.ts'
 import { formatSite } from '../run/effect-log.ts'
 import type { Subject } from '../subject.ts'
-import { Session, type SessionHost } from './session.ts'
+import { SearchSession, type SessionHost } from './session.ts'
 import { FATAL_PREFIX, type WorkerCalls } from './worker-calls.ts'
 import { RealRegistry } from '../run/real-registry.ts'
 
@@ -19,10 +19,10 @@ const LOOP_LIMIT_MS = 20_000
 const INSPECTOR_PORT = 9229
 
 let host: SessionHost | undefined
-let session: Session | undefined
+let session: SearchSession | undefined
 
 async function createHost({ command, scenario }: Subject): Promise<SessionHost> {
-  const program = new Program(command)
+  const program = new CompiledService(command)
   const onLoop = (site: SourceLine | null): void => {
     const place = site === null ? 'in a library' : `at ${formatSite(site, command.cwd)}`
     const text = `the service is in an endless loop ${place}: it used the limit of ${formatMs(LOOP_LIMIT_MS)} of CPU time without returning to the event loop`
@@ -42,17 +42,17 @@ async function createHost({ command, scenario }: Subject): Promise<SessionHost> 
 const calls: WorkerCalls = {
   async learn(
     subject: Subject,
-    ...args: Parameters<Session['learn']>
-  ): ReturnType<Session['learn']> {
+    ...args: Parameters<SearchSession['learn']>
+  ): ReturnType<SearchSession['learn']> {
     host ??= await createHost(subject)
-    session = new Session(subject, host)
+    session = new SearchSession(subject, host)
 
     const lesson = await session.learn(...args)
     if (args[0]?.prints === true) await flushOutput()
     return lesson
   },
 
-  async run(...args: Parameters<Session['run']>): ReturnType<Session['run']> {
+  async run(...args: Parameters<SearchSession['run']>): ReturnType<SearchSession['run']> {
     const trial = await present(session, 'the session').run(...args)
     if (args[1]?.prints === true) await flushOutput()
     return trial

@@ -7,7 +7,7 @@ import {
 import { messageOf } from '../../../../src/base/errors.ts'
 import type { Clock } from '../../../../src/ports/clock.ts'
 import { attempt } from '../../../../src/base/attempt.ts'
-import type { History } from '../../history/history.ts'
+import type { OperationHistory } from '../../history/history.ts'
 import { DEAD_LETTERS } from '../../plan/poison.ts'
 import type { ConnectGroupPlan, ConnectorStep } from '../../plan/workload-plan.ts'
 import type { ConnectScript } from './connect-script.ts'
@@ -19,7 +19,7 @@ const TARGETS = { pause: 'PAUSED', stop: 'STOPPED', resume: 'STARTED' } as const
 export interface ConnectOperatorOptions {
   readonly script: ConnectScript
   readonly process: string
-  readonly history: History
+  readonly history: OperationHistory
   readonly clock: Clock
   readonly isAbandoned: () => boolean
   /** Steps wait until data is flowing, because the cluster may be slow to start. */

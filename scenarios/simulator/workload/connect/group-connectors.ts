@@ -13,7 +13,7 @@ import {
   type SourceTaskContext,
   type StoredAt,
 } from '../../../../connect/index.ts'
-import type { History } from '../../history/history.ts'
+import type { OperationHistory } from '../../history/history.ts'
 import type { TaskRunOperation } from '../../history/operation.ts'
 import { PLANNED_FAILURE } from '../../plan/planned-failure.ts'
 import type { ConnectScript } from './connect-script.ts'
@@ -27,7 +27,7 @@ const OUTAGE_RETRY_MS = 500
 
 export interface GroupConnectorsOptions {
   readonly process: string
-  readonly history: History
+  readonly history: OperationHistory
   readonly lines: GroupLines
   readonly script: ConnectScript
   /** The Connect group's generation, as this worker knows it. */

@@ -1,15 +1,15 @@
 import { ConnectionError } from '../../../../src/base/errors.ts'
 import { listOffsetsApi } from '../../../../src/wire/messages/02-list-offsets.ts'
-import type { History } from '../../history/history.ts'
+import type { OperationHistory } from '../../history/history.ts'
 import type { ListOffsetsOperation } from '../../history/operation.ts'
 import type { ClientLink } from '../client-link.ts'
 import { beginOperation, errorOfCode } from '../outcome.ts'
 
 const TIMESTAMPS = { latest: -1, earliest: -2 } as const
 
-export interface OffsetQuery {
+export interface ConsumerOffsetQuery {
   readonly link: ClientLink
-  readonly history: History
+  readonly history: OperationHistory
   readonly process: string
   readonly topic: string
   readonly partition: number
@@ -21,7 +21,7 @@ export interface OffsetQuery {
  * response also counts as `fail`. Returns false, without calling `done`, if no leader is reachable.
  */
 export function queryOffset(
-  query: OffsetQuery,
+  query: ConsumerOffsetQuery,
   done: (error: Error | null, offset: number) => void,
 ): boolean {
   const { link, topic, partition, which } = query

@@ -12,7 +12,7 @@ import { KafkaError } from '../../../../src/client/kafka-error.ts'
 import type { Random } from '../../../../src/ports/random.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { PartitionData } from '../../../../src/wire/messages/01-fetch.ts'
-import type { History } from '../../history/history.ts'
+import type { OperationHistory } from '../../history/history.ts'
 import type { PollOperation, ReadRecord } from '../../history/operation.ts'
 import { decodePayload } from '../../history/payload.ts'
 import type { ClientLink } from '../client-link.ts'
@@ -27,7 +27,7 @@ const CATCH_UP_MS = 2
 
 export interface PartitionFetcherOptions {
   readonly link: ClientLink
-  readonly history: History
+  readonly history: OperationHistory
   readonly process: string
   readonly random: Random
   readonly topic: string

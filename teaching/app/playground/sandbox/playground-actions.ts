@@ -16,14 +16,14 @@ import {
   type PictureActions,
   type Verb,
 } from '../../../../dashboard/app/index.ts'
-import type { Player, PlayerState } from '../player.ts'
+import type { PagePlayer, PlayerState } from '../player.ts'
 import { listSettings, PROTOCOL_NAMES } from './settings.ts'
 
 const PROCESS_VERBS: readonly Verb[] = ['kill', 'start', 'pause', 'resume']
 
 /** Acts through the player, which records each action in the run's link. */
 export function playgroundActions(
-  player: Player,
+  player: PagePlayer,
   { frame, activity }: PlayerState,
 ): PictureActions {
   const { sandbox } = activity

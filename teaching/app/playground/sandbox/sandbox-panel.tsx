@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
 import type { Frame } from '../../../../dashboard/model/index.ts'
 import type { SandboxState } from '../../../model/sandbox.ts'
-import { awaitsResult, type Player } from '../player.ts'
+import { awaitsResult, type PagePlayer } from '../player.ts'
 import { DEFAULT_SEED } from '../run-request.ts'
 import type { Playground } from '../use-playground.ts'
 import { ChallengeBrief, ControlsKey, ScenarioBrief } from './briefs.tsx'
@@ -160,7 +160,7 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
 }
 
 /** Null if no running broker leads a partition. */
-function offerCrash(player: Player, { nodes, partitions }: Frame): NextAction | null {
+function offerCrash(player: PagePlayer, { nodes, partitions }: Frame): NextAction | null {
   const node = nodes.find(
     ({ id, process }) => process === 'running' && partitions.some(({ leader }) => leader === id),
   )

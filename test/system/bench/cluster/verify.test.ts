@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { openTopic, type BenchTopic } from '../../../../bench/cluster/bench-topic.ts'
-import { Target } from '../../../../bench/cluster/target.ts'
+import { BenchCluster } from '../../../../bench/cluster/target.ts'
 import { verifyBatches, verifyNumbered } from '../../../../bench/cluster/verify.ts'
 import { numberedValue } from '../../../../bench/load/payload.ts'
 import { startCluster, type Cluster } from '../../../../fixture/index.ts'
 import type { FetchResponse } from '../../../../src/wire/messages/01-fetch.ts'
 
 let k: Cluster
-let target: Target
+let target: BenchCluster
 
 beforeAll(async () => {
   k = await startCluster({ brokers: 1 })
   const hooks = { signal: new AbortController().signal, progress: () => undefined }
-  target = await Target.connect(k.bootstrapServers, hooks)
+  target = await BenchCluster.connect(k.bootstrapServers, hooks)
 })
 
 afterAll(async () => {

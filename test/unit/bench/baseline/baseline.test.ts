@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { Baseline, type BaselineOptions } from '../../../../bench/baseline/baseline.ts'
+import { BenchBaseline, type BaselineOptions } from '../../../../bench/baseline/baseline.ts'
 import { simulateVerdicts } from '../../../../tools/simulated-verdicts.ts'
 import { studentT } from '../../../../bench/baseline/student-t.ts'
 import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
@@ -62,7 +62,7 @@ function compare(
     file,
     typeof saved === 'string' || Buffer.isBuffer(saved) ? saved : JSON.stringify(saved),
   )
-  const baseline = new Baseline({ files: [file], ...options })
+  const baseline = new BenchBaseline({ files: [file], ...options })
   baseline.check(report)
   return baseline.compare(report)
 }
@@ -140,7 +140,7 @@ it('allows for the noise between several baselines', () => {
     return file
   })
   const verdictOf = (some: readonly string[]) =>
-    new Baseline({ files: some }).compare(reportOf([caseOf([60, 61, 59])])).verdict
+    new BenchBaseline({ files: some }).compare(reportOf([caseOf([60, 61, 59])])).verdict
   expect([verdictOf(files.slice(1, 2)), verdictOf(files)]).toEqual(['regression', 'inconclusive'])
   expect(() => verdictOf(files.slice(1))).toThrow('one report, or at least 3')
   expect(() => verdictOf([...files, files[0]!])).toThrow('is the same measurement as')

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import type { Client, ProduceListener } from '../../../../bench/load/client.ts'
+import type { LoadClient, ProduceListener } from '../../../../bench/load/client.ts'
 import { EndToEndLatency } from '../../../../bench/load/end-to-end-latency.ts'
 import type { ProduceJob } from '../../../../bench/load/job.ts'
 import { ProduceLoad } from '../../../../bench/load/produce-load.ts'
@@ -48,7 +48,7 @@ it('counts a stall in the latency of every record that was due during it', async
     }
     return connection
   }
-  const client: Client = {
+  const client: LoadClient = {
     producer: (_job, _route, listener) => Promise.resolve(producer(listener)),
     consumer: () => Promise.reject(new Error('unexpected consumer')),
   }

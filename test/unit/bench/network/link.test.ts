@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { Link, UNLIMITED, type Flow } from '../../../../bench/network/link.ts'
+import { NetworkLink, UNLIMITED, type LinkFlow } from '../../../../bench/network/link.ts'
 
 /** 1,000 bytes per millisecond, and 10 ms in each direction. */
 function slowLink() {
-  const link = new Link()
+  const link = new NetworkLink()
   link.limits = { rttMs: 20, bitsPerSecond: 8_000_000 }
   let nowMs = 0
   const newFlow = () => {
@@ -12,7 +12,7 @@ function slowLink() {
       received.pieces.push(bytes)
       received.lastMs = nowMs
     }
-    const flow: Flow = { queue: [], onSent: () => undefined, onArrival }
+    const flow: LinkFlow = { queue: [], onSent: () => undefined, onArrival }
     return Object.assign(received, { flow })
   }
   const drain = () => {

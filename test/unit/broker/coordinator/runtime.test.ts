@@ -5,7 +5,7 @@ import { CoordinatorRuntime } from '../../../../broker/coordinator/runtime.ts'
 import {
   NO_OUTCOME,
   type CoordinatorRecord,
-  type Outcome,
+  type CoordinatorResult,
   type Reply,
 } from '../../../../broker/coordinator/outcome.ts'
 import {
@@ -38,7 +38,7 @@ class MemoShard implements CoordinatorShard {
     this.seen.push(`${isCommitted ? 'commit' : 'abort'} ${producerId}`)
   }
 
-  onLoaded(): Outcome<never> {
+  onLoaded(): CoordinatorResult<never> {
     this.loadedAfter = this.seen.length
     return NO_OUTCOME
   }
@@ -51,7 +51,7 @@ interface Fixture {
   readonly responses: string[]
   readonly kinds: string[]
   readonly sendRequest: (
-    run: (shard: MemoShard, reply: Reply<string>) => Outcome<string>,
+    run: (shard: MemoShard, reply: Reply<string>) => CoordinatorResult<string>,
     partition?: number,
   ) => void
   readonly write: (key: string) => void

@@ -8,7 +8,7 @@ import {
 } from '../../../../connect/check/broken-links.ts'
 import { Pipeline } from '../../../../connect/check/pipeline.ts'
 import { toData } from '../../../../connect/check/sample-records.ts'
-import type { Trace } from '../../../../connect/check/trace-types.ts'
+import type { RecordTrace } from '../../../../connect/check/trace-types.ts'
 import { registryConverter, SCHEMALESS, type Settings } from './check-files.ts'
 import {
   kindsOf,
@@ -76,8 +76,8 @@ it('tells registry formats apart, and names a source without a name by its file'
 })
 
 interface Deletion {
-  readonly insert?: Partial<Trace>
-  readonly deleted?: Partial<Trace>
+  readonly insert?: Partial<RecordTrace>
+  readonly deleted?: Partial<RecordTrace>
   readonly appliesDeleteEvents?: boolean
 }
 

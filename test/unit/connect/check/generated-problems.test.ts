@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import type { SinkPreview } from '../../../../connect/api/preview.ts'
 import { judgeGenerated, type GeneratedRun } from '../../../../connect/check/generated-problems.ts'
-import { BARE_ROW, type Row } from '../../../../connect/check/generated-rows.ts'
-import type { Trace } from '../../../../connect/check/trace-types.ts'
+import { BARE_ROW, type GeneratedRow } from '../../../../connect/check/generated-rows.ts'
+import type { RecordTrace } from '../../../../connect/check/trace-types.ts'
 import { transforms, UNWRAP } from './check-files.ts'
 import {
   BYTES,
@@ -31,17 +31,17 @@ const EVENT_ROW = { form: 'change event' } as const
 const DELETE = { kind: 'delete', isMain: false }
 
 interface Situation {
-  readonly traces?: Trace[]
-  readonly row?: Partial<Row>
+  readonly traces?: RecordTrace[]
+  readonly row?: Partial<GeneratedRow>
   readonly run?: Partial<GeneratedRun>
-  readonly sample?: Trace
+  readonly sample?: RecordTrace
   readonly sink?: Partial<SinkPreview>
 }
 
-const retyped = (trace: Trace) => ({
+const retyped = (trace: RecordTrace) => ({
   others: [{ row: BARE_ROW, isRetyped: true, traces: [trace] }],
 })
-const failing = (parts: Partial<Trace>, connector = SINK) => ({
+const failing = (parts: Partial<RecordTrace>, connector = SINK) => ({
   traces: [failureOf(connector, parts)],
 })
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { checkFilters, type Coverage } from '../../../../connect/check/idle-filters.ts'
-import type { Step, Trace } from '../../../../connect/check/trace-types.ts'
+import { checkFilters, type SampleCoverage } from '../../../../connect/check/idle-filters.ts'
+import type { RecordTraceStep, RecordTrace } from '../../../../connect/check/trace-types.ts'
 import { FILE_SOURCE, transforms, UNWRAP, type Settings } from './check-files.ts'
 import { messagesOf, recordOf, sinkOf, stepOf, traceOf, UNRESOLVED } from './rule-inputs.ts'
 
@@ -9,13 +9,13 @@ const FILTER = { type: 'Filter', predicate: 'p' }
 const SOME_TOPICS = { hasAllTopics: false }
 const ROW = recordOf({ value: new Map([['a', 1]]) })
 
-interface Chain extends Partial<Coverage> {
+interface Chain extends Partial<SampleCoverage> {
   /** Precedes the transform under test. */
   readonly first?: Settings
   readonly settings?: Settings
-  readonly step?: Partial<Step>
-  readonly trace?: Partial<Trace>
-  readonly other?: Partial<Trace>
+  readonly step?: Partial<RecordTraceStep>
+  readonly trace?: Partial<RecordTrace>
+  readonly other?: Partial<RecordTrace>
   readonly input?: typeof ROW
 }
 

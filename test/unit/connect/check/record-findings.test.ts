@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest'
-import { reportObservations, type Observation } from '../../../../connect/check/record-findings.ts'
-import type { Trace } from '../../../../connect/check/trace-types.ts'
+import {
+  reportObservations,
+  type RecordObservation,
+} from '../../../../connect/check/record-findings.ts'
+import type { RecordTrace } from '../../../../connect/check/trace-types.ts'
 import type { Settings } from './check-files.ts'
 import {
   failureOf,
@@ -18,12 +21,12 @@ const OPEN = { file: UNRESOLVED }
 const WRITTEN = writtenBy(sourceOf())
 const IN_CONVERTER = [problemOf({ setting: 'value.converter' })]
 
-function reported(trace: Trace, evidence: Observation['evidence'] = 'every row') {
+function reported(trace: RecordTrace, evidence: RecordObservation['evidence'] = 'every row') {
   reportObservations(trace.problems.map((problem) => ({ trace, problem, evidence })))
   return trace.connector
 }
 
-it.each<[string, Settings, Partial<Trace>, string]>([
+it.each<[string, Settings, Partial<RecordTrace>, string]>([
   ['quotes an unresolved value', OPEN, { problems: [problemOf({ message: UNRESOLVED })] }, 'note'],
   ['only looks unresolved', {}, { problems: [problemOf({ message: UNRESOLVED })] }, 'mismatch'],
   ['may depend on an unresolved value', OPEN, {}, 'doubtful'],
@@ -32,7 +35,7 @@ it.each<[string, Settings, Partial<Trace>, string]>([
   expect(kindsOf(reported(failureOf(sinkOf(settings), parts)))).toEqual([kind])
 })
 
-it.each<[string, Trace, RegExp]>([
+it.each<[string, RecordTrace, RegExp]>([
   [
     'a step that passed',
     failureOf(sinkOf(), { steps: [stepOf(), stepOf(), stepOf({ message: 'bad' })] }),

@@ -3,7 +3,7 @@ import type { CheckedConnector } from '../../../../connect/check/checked-connect
 import type { FindingKind } from '../../../../connect/check/findings.ts'
 import { Pipeline } from '../../../../connect/check/pipeline.ts'
 import { reportGaps, reportUnreadSource } from '../../../../connect/check/record-gaps.ts'
-import type { Trace } from '../../../../connect/check/trace-types.ts'
+import type { RecordTrace } from '../../../../connect/check/trace-types.ts'
 import { FILE_SINK } from './check-files.ts'
 import {
   connectorOf,
@@ -21,7 +21,7 @@ interface Gap {
   readonly connector?: CheckedConnector
   readonly earlier?: FindingKind
   readonly failure?: string
-  readonly sampled?: Trace[]
+  readonly sampled?: RecordTrace[]
 }
 
 const withoutPreview = () =>

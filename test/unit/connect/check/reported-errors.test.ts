@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Findings, type FindingKind } from '../../../../connect/check/findings.ts'
+import { ConnectorFindings, type FindingKind } from '../../../../connect/check/findings.ts'
 import type { JarResult } from '../../../../connect/check/jars/plugin-jars.ts'
 import { reportError } from '../../../../connect/check/reported-errors.ts'
 import type { ConfigProblemKind } from '../../../../src/base/errors.ts'
@@ -46,7 +46,10 @@ it.each<[string, string, ConfigProblemKind | undefined, string | undefined, Sett
   'rates the allowed %s=%s with a problem of the kind %s as %s',
   (name, text, kind, severity, base) => {
     const connector = connectorOf({ ...base, [name]: text })
-    const findings = new Findings(connector.definition, { strict: true, isAllowed: () => true })
+    const findings = new ConnectorFindings(connector.definition, {
+      strict: true,
+      isAllowed: () => true,
+    })
 
     reportError({ ...connector, findings }, 'invalid', name, { kind, message: 'bad' })
     expect(findings.list()[0]?.severity).toBe(severity)
@@ -54,7 +57,10 @@ it.each<[string, string, ConfigProblemKind | undefined, string | undefined, Sett
 )
 
 it('cannot allow a limitation without a setting in the file', () => {
-  const findings = new Findings(sinkOf().definition, { strict: true, isAllowed: () => true })
+  const findings = new ConnectorFindings(sinkOf().definition, {
+    strict: true,
+    isAllowed: () => true,
+  })
   reportError({ ...sinkOf(), findings }, 'invalid', 'unset', {
     kind: 'unsupported',
     message: 'bad',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Entry } from '../../../../connect/check/pipeline.ts'
+import type { SampleEntry } from '../../../../connect/check/pipeline.ts'
 import { guessEntry, searchRoutedInputs } from '../../../../connect/check/routed-inputs.ts'
 import { runOf, sourceOf, type Route } from './rule-inputs.ts'
 
@@ -22,7 +22,7 @@ it.each<[string, Route[], string, ...string[]]>([
   ['its records are not known', [{ isRealistic: false }], 'a-users-z'],
   ['the table is routed elsewhere', [{}], 'other'],
 ])('looks for the table of a topic if %s', async (_, routes, to, ...expected) => {
-  const run = async ({ connector }: Entry) => runOf(connector, { to }).best.traces
+  const run = async ({ connector }: SampleEntry) => runOf(connector, { to }).best.traces
   const runs = routes.map((route) => runOf(sourceOf(), { ...ROUTE, ...route }))
 
   const found = await searchRoutedInputs({ run } as never, runs, ['a-users-z'])

@@ -5,10 +5,10 @@ import {
   fieldNamesOf,
   withFields,
 } from '../../../../connect/check/generated-rows.ts'
-import type { Entry, RunOptions } from '../../../../connect/check/pipeline.ts'
+import type { SampleEntry, PipelineOptions } from '../../../../connect/check/pipeline.ts'
 import { compareAt, searchRows, type SearchResult } from '../../../../connect/check/row-search.ts'
 import type { SampleRecord } from '../../../../connect/check/sample-records.ts'
-import type { Trace } from '../../../../connect/check/trace-types.ts'
+import type { RecordTrace } from '../../../../connect/check/trace-types.ts'
 import { ConfigDef, setting } from '../../../../src/base/config-def.ts'
 import { jsonText } from '../../../../src/base/exact-json.ts'
 import { transforms } from './check-files.ts'
@@ -21,13 +21,13 @@ const DELETE = { kind: 'delete', isMain: false }
 const WARNING = { problems: [problemOf({ harm: 'doubtful' })] }
 
 /** Every row gets the same traces, as far as the search selects them. */
-function search(traces: readonly Trace[], earlier?: SearchResult) {
-  const run = async (_entry: Entry, _sample: SampleRecord, { selects }: RunOptions) =>
+function search(traces: readonly RecordTrace[], earlier?: SearchResult) {
+  const run = async (_entry: SampleEntry, _sample: SampleRecord, { selects }: PipelineOptions) =>
     traces.filter((trace) => selects?.(trace.connector, trace) ?? true)
   return searchRows({ run } as never, runOf(sourceOf()).entry, earlier)
 }
 
-it.each<[string, Partial<Trace>, string]>([
+it.each<[string, Partial<RecordTrace>, string]>([
   ['of another connector', { connector: OTHER }, 'not reached'],
   ['of a tombstone', { kind: 'tombstone' }, 'not reached'],
   ['of a delete', DELETE, 'not reached'],
@@ -39,7 +39,7 @@ it.each<[string, Partial<Trace>, string]>([
   expect(compareAt(failureOf(SINK), problemOf(), [failureOf(SINK, parts)])).toBe(expected)
 })
 
-it.each<[string, Trace[], number[]]>([
+it.each<[string, RecordTrace[], number[]]>([
   ['a failed insert', [failureOf(SINK), traceOf(OTHER), traceOf(SINK, DELETE)], [1, 1]],
   ['a rare insert', [failureOf(SINK, { isRare: true })], [1, 1]],
   ['a warning', [traceOf(SINK, WARNING)], [1]],
@@ -61,7 +61,7 @@ it.each<[string, Trace[], number[]]>([
 
 const BY_TOPIC = traceOf(sinkOf({ 'topic.override.a.b': 'c' }))
 
-it.each<[string, Trace[], Trace[], boolean]>([
+it.each<[string, RecordTrace[], RecordTrace[], boolean]>([
   ['the same path', [traceOf(SINK)], [traceOf(SINK)], true],
   ['fewer sinks', [traceOf(SINK), traceOf(OTHER)], [traceOf(SINK)], false],
   ['another sink', [traceOf(SINK)], [traceOf(OTHER)], false],
@@ -85,7 +85,7 @@ it.each<[string, RegExp, boolean]>([
   'knows whether the named fields are at the top if the best row %s',
   async (_, accepted, expected) => {
     const sink = sinkOf(transforms({ t: { type: 'ValueToKey', fields: 'a' } }))
-    const run = async (_entry: Entry, { value }: SampleRecord) => [
+    const run = async (_entry: SampleEntry, { value }: SampleRecord) => [
       accepted.test(jsonText(value)) ? traceOf(sink, PASSED) : failureOf(sink),
     ]
     expect((await searchRows({ run } as never, runOf(sink).entry)).hasAllFields).toBe(expected)

@@ -7,7 +7,7 @@ import {
   type CheckedConnector,
   type ResolvedConnector,
 } from '../../../../connect/check/checked-connector.ts'
-import { Findings } from '../../../../connect/check/findings.ts'
+import { ConnectorFindings } from '../../../../connect/check/findings.ts'
 import type { GeneratedRun } from '../../../../connect/check/generated-problems.ts'
 import { BARE_ROW } from '../../../../connect/check/generated-rows.ts'
 import type { JarResult } from '../../../../connect/check/jars/plugin-jars.ts'
@@ -18,7 +18,12 @@ import {
   type WorkerSettings,
 } from '../../../../connect/check/offline-worker.ts'
 import { toData, type SampleRecord } from '../../../../connect/check/sample-records.ts'
-import type { Problem, Step, Trace, Written } from '../../../../connect/check/trace-types.ts'
+import type {
+  Problem,
+  RecordTraceStep,
+  RecordTrace,
+  TopicRecord,
+} from '../../../../connect/check/trace-types.ts'
 import type { Json } from '../../../../src/base/exact-json.ts'
 import { Redactor } from '../../../../src/base/redaction.ts'
 import { FILE_SINK, FILE_SOURCE, type Settings } from './check-files.ts'
@@ -49,7 +54,7 @@ export function resolvedOf(
     format: 'properties',
     target: 'STARTED',
   } as const
-  const findings = new Findings(definition, { strict: true, isAllowed: () => false })
+  const findings = new ConnectorFindings(definition, { strict: true, isAllowed: () => false })
 
   return {
     definition,
@@ -138,12 +143,12 @@ export function sampleOf(parts: Partial<SampleRecord> = {}): SampleRecord {
   }
 }
 
-export function writtenBy(source: CheckedConnector, record = recordOf()): Written {
+export function writtenBy(source: CheckedConnector, record = recordOf()): TopicRecord {
   const bytes = { key: Buffer.from('k'), value: Buffer.from('v'), headers: [] }
   return { source, record, stored: { topic: record.topic, partition: 0, timestampMs: 0, ...bytes } }
 }
 
-export function stepOf(parts: Partial<Step> = {}): Step {
+export function stepOf(parts: Partial<RecordTraceStep> = {}): RecordTraceStep {
   return { stage: 'transform', name: 'step', outcome: 'ok', record: recordOf(), ...parts }
 }
 
@@ -151,7 +156,10 @@ export function problemOf(parts: Partial<Problem> = {}): Problem {
   return { step: 2, harm: 'fails', setting: null, message: 'bad', ...parts }
 }
 
-export function traceOf(connector: CheckedConnector, parts: Partial<Trace> = {}): Trace {
+export function traceOf(
+  connector: CheckedConnector,
+  parts: Partial<RecordTrace> = {},
+): RecordTrace {
   return {
     connector,
     kind: 'insert',
@@ -164,7 +172,10 @@ export function traceOf(connector: CheckedConnector, parts: Partial<Trace> = {})
 }
 
 /** By default, the record fails in the step with index 2. */
-export function failureOf(connector: CheckedConnector, parts: Partial<Trace> = {}): Trace {
+export function failureOf(
+  connector: CheckedConnector,
+  parts: Partial<RecordTrace> = {},
+): RecordTrace {
   const steps = [stepOf(), stepOf(), stepOf({ outcome: 'failed', message: 'bad' })]
   return traceOf(connector, { steps, problems: [problemOf()], ...parts })
 }

@@ -1,7 +1,10 @@
 // The rules that decide how much a problem matters.
 import { expect, it } from 'vitest'
 import { parseSamples } from '../../../../connect/check/index.ts'
-import { reportObservations, type Observation } from '../../../../connect/check/record-findings.ts'
+import {
+  reportObservations,
+  type RecordObservation,
+} from '../../../../connect/check/record-findings.ts'
 import { isHarmless, isSuperseded } from '../../../../connect/check/setting-harm.ts'
 import {
   check,
@@ -15,7 +18,7 @@ import {
 
 const SIDE_RECORD = { isMain: false }
 
-it.each<[Observation['evidence'], string, object, string[]]>([
+it.each<[RecordObservation['evidence'], string, object, string[]]>([
   ['sample', 'fails', {}, ['record-fails']],
   ['every row', 'fails', {}, ['mismatch']],
   ['most rows', 'fails', {}, ['doubtful']],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { CheckedConnector } from '../../../../connect/check/checked-connector.ts'
-import type { Entry } from '../../../../connect/check/pipeline.ts'
+import type { SampleEntry } from '../../../../connect/check/pipeline.ts'
 import { searchSources } from '../../../../connect/check/source-inputs.ts'
 import type { Settings } from './check-files.ts'
 import { runOf, sourceOf, UNKNOWN_CLASS, type Route } from './rule-inputs.ts'
@@ -24,7 +24,7 @@ it.each<[string, Writer, string]>([
     ]
     return { connector, hasPreview: isRealistic, source: { inputs } }
   }
-  const run = async ({ connector }: Entry) => runOf(connector).best.traces
+  const run = async ({ connector }: SampleEntry) => runOf(connector).best.traces
 
   const runs = await searchSources({ taskOf, run } as never, [first, sourceOf()], ['orders'])
   expect(runs.map(({ entry }) => entry.topic)).toEqual([from, expected])

@@ -7,7 +7,7 @@ import type {
 } from '../../../../connect/api/plugin-types.ts'
 import { validateConnector } from '../../../../connect/config/validate-connector.ts'
 import type { DistributedChecks } from '../../../../connect/config/validation-context.ts'
-import { VersionRange } from '../../../../connect/config/version-range.ts'
+import { PluginVersionRange } from '../../../../connect/config/version-range.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
@@ -118,7 +118,7 @@ describe('a validation', () => {
 
 it('version ranges use Maven syntax', () => {
   const includes = (range: string, version: string): boolean =>
-    VersionRange.parse(range)?.includes(version) ?? true
+    PluginVersionRange.parse(range)?.includes(version) ?? true
   expect(
     [
       ['1.0', '1.0'],

@@ -20,7 +20,7 @@ import {
   readVersion3,
   readVersion4,
   version3Settings,
-  type SinkOptions,
+  type SnowflakeSinkOptions,
 } from '../../../../connectors/snowflake/snowflake-settings.ts'
 
 const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 1024 })
@@ -54,11 +54,11 @@ const streaming = (more: Properties = {}) =>
 const version4 = (more: Properties = {}) =>
   readVersion4({ ...BASE, 'snowflake.enable.schematization': 'false', ...more })
 
-function encode(options: SinkOptions, record: Partial<SinkRecord> = {}) {
+function encode(options: SnowflakeSinkOptions, record: Partial<SinkRecord> = {}) {
   return new RowEncoder(options).encode({ ...RECORD, ...record }, 9)
 }
 
-function metadataOf(options: SinkOptions, record: Partial<SinkRecord> = {}) {
+function metadataOf(options: SnowflakeSinkOptions, record: Partial<SinkRecord> = {}) {
   return (JSON.parse(encode(options, record)) as { m?: Record<string, unknown> }).m
 }
 

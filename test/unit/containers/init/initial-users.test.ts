@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { runForUsers } from '../../../../containers/init/container-users.ts'
 import { runStorage, zookeeperUsers } from '../../../../containers/init/initial-users.ts'
-import { SUCCESS, type Call } from '../../../../containers/shell/command.ts'
+import { SUCCESS, type CommandCall } from '../../../../containers/shell/command.ts'
 
 const ADD = '--add-config SCRAM-SHA-256=[password=p]'
 const FORMAT = 'kafka-storage format --add-scram SCRAM-SHA-256=[name=a,password=p]'
@@ -24,7 +24,7 @@ it.each([
 
 function storage(args: string, warn: (text: string) => void = () => {}) {
   const call = { args: args.split(' '), shell: { options: { warn } } }
-  return runStorage(call as unknown as Call, () => SUCCESS)
+  return runStorage(call as unknown as CommandCall, () => SUCCESS)
 }
 
 it('warns that kafka-storage ignores feature levels', () => {

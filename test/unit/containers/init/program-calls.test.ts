@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { UnsupportedCall, type Program } from '../../../../containers/model/program.ts'
+import { UnsupportedCall, type ContainerProgram } from '../../../../containers/model/program.ts'
 import { plan } from '../../../support/compose/offline-plan.ts'
 import {
   kraftService,
@@ -17,7 +17,7 @@ const zookeeperBroker = (host: string, attributes?: object) => ({
 const format = (name: string, password = 'p', bits = 256) =>
   `kafka-storage format --add-scram SCRAM-SHA-${bits}=[name=${name},password=${password}]`
 
-async function run(script: string, program?: Program, services: object = { kafka }) {
+async function run(script: string, program?: ContainerProgram, services: object = { kafka }) {
   const planned = await plan({ ...services, init: scriptService(script) })
   const { log } = await runProject(planned, program)
   return {
@@ -29,7 +29,7 @@ async function run(script: string, program?: Program, services: object = { kafka
 }
 
 /** Connects to the broker if it creates a topic, and otherwise records its arguments. */
-function tool(calls: string[] = []): Program {
+function tool(calls: string[] = []): ContainerProgram {
   return async ({ args, resolve }) => {
     if (args[0] === '--create') resolve({ host: 'kafka', port: 9092 })
     else calls.push(args.join(' '))
@@ -101,7 +101,7 @@ it.each([
 
 it('translates only the requests to Connect', async () => {
   let found: unknown
-  const program: Program = async ({ resolve }) => {
+  const program: ContainerProgram = async ({ resolve }) => {
     found = [
       resolve({ host: 'registry', port: 8081 }),
       resolve({ host: 'connect', port: 8083 }),
@@ -124,7 +124,7 @@ it('starts the brokers when a call to ZooKeeper needs the super user', async () 
     init: scriptService(`rpk wait; ${CREATE}`),
   })
   const steps: unknown[] = []
-  const program: Program = async ({ args, resolve }) => {
+  const program: ContainerProgram = async ({ args, resolve }) => {
     const target = resolve({ host: 'zk', port: 2181 })
     steps.push(
       args[0] === '--create' && 'superUser' in target ? target.superUser.properties : target.kind,

@@ -1,6 +1,6 @@
-import type { Program } from '../../../../containers/model/program.ts'
+import type { ContainerProgram } from '../../../../containers/model/program.ts'
 import { startInOrder, type StartOptions } from '../../../../containers/init/start-order.ts'
-import type { Plan } from '../../../../containers/servers/plan.ts'
+import type { ProjectPlan } from '../../../../containers/servers/plan.ts'
 
 export const CREATE = 'kafka-topics --create'
 
@@ -20,8 +20,8 @@ export function startOptions(started: string[]): StartOptions {
 
 /** `program` stands in for each of Kafka's tools. */
 export async function runProject(
-  plan: Plan,
-  program: Program = async () => ({ exitCode: 0, change: 'topics' }),
+  plan: ProjectPlan,
+  program: ContainerProgram = async () => ({ exitCode: 0, change: 'topics' }),
   options: Partial<StartOptions> = {},
 ) {
   const lines: string[] = []

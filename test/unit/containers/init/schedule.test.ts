@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Schedule } from '../../../../containers/init/schedule.ts'
+import { InitSchedule } from '../../../../containers/init/schedule.ts'
 import { startInOrder } from '../../../../containers/init/start-order.ts'
 import { Turns } from '../../../../containers/init/turns.ts'
 import { plan } from '../../../support/compose/offline-plan.ts'
@@ -31,7 +31,7 @@ it.each([
     client: scriptService(CREATE),
   })
   const [first, client] = planned.scripts
-  const schedule = new Schedule(planned, startOptions([]))
+  const schedule = new InitSchedule(planned, startOptions([]))
   if (state === 'has started') await schedule.start(planned.servers)
   if (state === 'has no script left to wait for') schedule.statuses.set(first!.service, 'finished')
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Program } from '../../../../containers/model/program.ts'
+import type { ContainerProgram } from '../../../../containers/model/program.ts'
 import { plan } from '../../../support/compose/offline-plan.ts'
 import { kraftService, scriptService } from '../../../support/compose/project-folder.ts'
 import { CREATE, runProject } from './run-project.ts'
@@ -65,7 +65,7 @@ it('stops a script at its timeout', async () => {
 it('calls no more programs and reports nothing once the project stops', async () => {
   const stop = new AbortController()
   const steps: string[] = []
-  const program: Program = async ({ args }) => {
+  const program: ContainerProgram = async ({ args }) => {
     steps.push(args.join(' '))
     stop.abort(new Error('interrupted'))
     return { exitCode: 0 }

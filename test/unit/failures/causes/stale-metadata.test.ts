@@ -4,7 +4,7 @@ import {
   findStaleEpoch,
   findStaleTopicId,
 } from '../../../../failures/causes/stale-metadata.ts'
-import type { Stall } from '../../../../failures/causes/stalled-application.ts'
+import type { ApplicationStall } from '../../../../failures/causes/stalled-application.ts'
 import { IN } from '../../scenarios/chaos/relay-history.ts'
 
 const MOVED_MS = 50
@@ -36,7 +36,7 @@ const metadata = (lastMs: number, name = 'aiokafka') => ({
   lastMs,
 })
 const stallOf = (events: object[], partitions: object[] = NOT_FETCHED) =>
-  ({ events, partitions, recentMs: RECENT_MS }) as unknown as Stall
+  ({ events, partitions, recentMs: RECENT_MS }) as unknown as ApplicationStall
 
 it('names the addresses that a client had when it lost every broker', () => {
   const events = [metadata(0), request('Fetch', 1), move(1), move(2)]

@@ -5,7 +5,10 @@ import {
   type Lag,
 } from '../../../../failures/causes/lagging-consumer.ts'
 import { fits } from '../../../../failures/causes/rule.ts'
-import { STALLED_APPLICATION, type Stall } from '../../../../failures/causes/stalled-application.ts'
+import {
+  STALLED_APPLICATION,
+  type ApplicationStall,
+} from '../../../../failures/causes/stalled-application.ts'
 import { fetch, IN, NOT_LEADER } from '../../scenarios/chaos/relay-history.ts'
 import { untestedRows } from './untested-rows.ts'
 
@@ -58,7 +61,7 @@ describe('a stalled application', () => {
     inputs: [1, nextInput].map((offset) => ({ ...IN, offset })),
     faults: ['compaction'],
   })
-  const stallOf = (more: object): Stall => ({
+  const stallOf = (more: object): ApplicationStall => ({
     events: [],
     partitions: [],
     silent: null,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { OffsetStore, type NewCommit } from '../../../../platform/monitor/offset-store.ts'
+import { OffsetWindow, type NewCommit } from '../../../../platform/monitor/offset-store.ts'
 import { applyRecord } from '../../../../platform/monitor/offsets-records.ts'
 import { resolveSettings, type LagMonitorOptions } from '../../../../platform/monitor/settings.ts'
 import { encodeAssignment } from '../../../../src/client/consumer/consumer-protocol.ts'
@@ -14,7 +14,7 @@ const TOPIC = { name: 't', id: 'id-1', partitions: { length: 2 } }
 function setUp(options: LagMonitorOptions = {}) {
   const time = { nowMs: 1000 }
   const settings = resolveSettings({ intervals: 3, ...options })
-  const store = new OffsetStore(settings, { wallMs: () => time.nowMs })
+  const store = new OffsetWindow(settings, { wallMs: () => time.nowMs })
   store.setTopics([TOPIC])
   const commit = (offset: number, more: Partial<NewCommit> = {}, group = 'g') =>
     store.addCommit(

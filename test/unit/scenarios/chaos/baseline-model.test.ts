@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest'
 import {
   hasMatches,
   learn,
-  type Observation,
+  type BaselineObservation,
 } from '../../../../scenarios/chaos/verdict/baseline-model.ts'
 import { compareDelivery, definiteViolation } from '../../../../scenarios/chaos/verdict/delivery.ts'
 import type { Comparison } from '../../../../scenarios/chaos/index.ts'
@@ -11,7 +11,11 @@ import { NO_CONTENTS } from '../../../../scenarios/chaos/history/history.ts'
 import { findUnaccounted } from '../../../../scenarios/chaos/verdict/accounting.ts'
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { externalItem, type Item } from '../../../../scenarios/chaos/record-id.ts'
-import { findIds, Target, type OutputModel } from '../../../../scenarios/chaos/verdict/target.ts'
+import {
+  findIds,
+  OutputTarget,
+  type OutputModel,
+} from '../../../../scenarios/chaos/verdict/target.ts'
 import { runOf } from './relay-history.ts'
 
 type Content = readonly [topic: string, key: string | number | null, value: unknown]
@@ -38,10 +42,10 @@ function observe(
   { keys, ...comparison }: Options = {},
   firstId = BASELINE_ID,
   model: OutputModel | null = null,
-): Observation {
+): BaselineObservation {
   const ids = Array.from({ length: INPUTS }, (_, index) => firstId + index)
   const expectation = { output: '*', guarantee: 'at-least-once', ...comparison } as const
-  const target = new Target(expectation, { firstId, model, isBaseline: model === null })
+  const target = new OutputTarget(expectation, { firstId, model, isBaseline: model === null })
   const keyOf = (id: number) => (keys === undefined ? id : `key-${id % keys}`)
   const outputs = ids.flatMap(app).map(itemOf)
   return {
@@ -240,7 +244,7 @@ describe('an aggregate', () => {
 
   it('is not assumed for a relay of records whose keys repeat', () => {
     const { inputs, outputs } = observe((id) => [['out', `key-${id % 2}`, { id }]], { keys: 2 })
-    const target = new Target({ output: 'out', guarantee: 'at-least-once' })
+    const target = new OutputTarget({ output: 'out', guarantee: 'at-least-once' })
     expect(learn([{ target, inputs, outputs }], null)).toMatchObject(
       problem('the field "id" of one'),
     )
@@ -248,7 +252,7 @@ describe('an aggregate', () => {
 
   it('is not assumed for a sink that lists other IDs', () => {
     const expectation = { sink: () => [], guarantee: 'at-least-once' } as const
-    const target = new Target(expectation, { firstId: BASELINE_ID })
+    const target = new OutputTarget(expectation, { firstId: BASELINE_ID })
     const outputs = [externalItem(target.place, 0, { id: '1', value: null })]
     expect(hasMatches({ ...observe(copy), target, outputs })).toBe(false)
   })
@@ -268,7 +272,7 @@ describe('the order of records whose keys repeat', () => {
 })
 
 it('does not flatten values that it will not compare, which could exhaust the heap', () => {
-  const target = new Target({ output: 'out', guarantee: 'at-least-once', match: 'key' })
+  const target = new OutputTarget({ output: 'out', guarantee: 'at-least-once', match: 'key' })
   const items = ['a', 'b'].map((id, at) => externalItem('out', at, { id, value: '{"n":1}' }))
   using parse = vi.spyOn(JSON, 'parse')
   expect(learn([{ target, inputs: items, outputs: items }], null)).toMatchObject({

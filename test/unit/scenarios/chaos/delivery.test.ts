@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { ReadRecord } from '../../../../fixture/client/text-record.ts'
 import { compareDelivery } from '../../../../scenarios/chaos/verdict/delivery.ts'
-import type { Evidence } from '../../../../scenarios/chaos/history/evidence.ts'
+import type { EvidenceEntry } from '../../../../scenarios/chaos/history/evidence.ts'
 import type { ProduceEntry } from '../../../../failures/history/entries.ts'
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { idOf } from '../../../../scenarios/chaos/record-id.ts'
-import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../scenarios/chaos/verdict/target.ts'
 import type { Guarantee, RecordMatch } from '../../../../scenarios/chaos/index.ts'
 import { historyOf, runOf } from './relay-history.ts'
 
@@ -25,9 +25,9 @@ function violationOf(
   output: string[],
   steps: object[] = [],
 ) {
-  const evidence = steps.map((entry, index) => ({ ...entry, atMs: index * 10 })) as Evidence[]
+  const evidence = steps.map((entry, index) => ({ ...entry, atMs: index * 10 })) as EvidenceEntry[]
   const delivery = compareDelivery(
-    new Target({ output: 'out', guarantee }),
+    new OutputTarget({ output: 'out', guarantee }),
     topic('in', ...input),
     topic('out', ...output),
   )
@@ -56,7 +56,7 @@ it.each([
 it('rejects an input whose IDs are missing or repeated', () => {
   expect(() => violationOf('at-least-once', ['aba'], ['ab'])).toThrow('two input records have')
   const expectation = { output: 'out', guarantee: 'ordered', match: 'json:id' } as const
-  expect(() => compareDelivery(new Target(expectation), topic('in', 'a'), [])).toThrow(
+  expect(() => compareDelivery(new OutputTarget(expectation), topic('in', 'a'), [])).toThrow(
     'has no JSON field "id"',
   )
 })

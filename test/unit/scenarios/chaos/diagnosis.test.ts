@@ -8,7 +8,7 @@ import { finalsOf } from '../../../../scenarios/chaos/verdict/baseline-model.ts'
 import { compareContents } from '../../../../scenarios/chaos/verdict/compare-contents.ts'
 import { explainDelivery } from '../../../../scenarios/chaos/verdict/explain.ts'
 import { diagnoseStall, explainStall } from '../../../../scenarios/chaos/verdict/stall.ts'
-import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../scenarios/chaos/verdict/target.ts'
 import { Redactor } from '../../../../src/base/redaction.ts'
 import { libraryOf } from '../../../../failures/history/client-libraries.ts'
 import {
@@ -93,7 +93,7 @@ describe('the cause', () => {
 
   it('of a duplicate is not a retry of a request that was never appended', () => {
     const steps = [fetch(0, 0), send(0, { error: 'NOT_ENOUGH_REPLICAS' }), send(0), relay(0)]
-    const target = new Target({ output: 'out', guarantee: 'exactly-once' })
+    const target = new OutputTarget({ output: 'out', guarantee: 'exactly-once' })
     expect(explain(historyOf(1, steps), target).causes).toBe('redelivery')
   })
 
@@ -172,9 +172,9 @@ describe('a timeline', () => {
 describe('a wrong count', () => {
   const expectation = { output: 'out', guarantee: 'final-value' } as const
   const outputs = range(4).map((index) => item(OUT, index, 0, index + 1))
-  const finals = finalsOf(new Target(expectation), outputs)
+  const finals = finalsOf(new OutputTarget(expectation), outputs)
   const counter = (sampled: Item[]) =>
-    new Target(expectation, {
+    new OutputTarget(expectation, {
       model: { finals, topics: ['out'], sample: { inputs: outputs, outputs: sampled } } as never,
     })
   const write = (id: number, value: number) => [

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest'
 import type { Contents } from '../../../../scenarios/chaos/history/history.ts'
 import { finalsOf } from '../../../../scenarios/chaos/verdict/baseline-model.ts'
-import { combine, judge, type Judgement } from '../../../../scenarios/chaos/verdict/judge.ts'
+import { combine, judge, type RunJudgement } from '../../../../scenarios/chaos/verdict/judge.ts'
 import type { Rules } from '../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../scenarios/chaos/verdict/target.ts'
 import {
   commit,
   exit,
@@ -51,7 +51,7 @@ function judgeRun(
   return judge(historyOf(inputs, steps, contents), { ...rulesOf(RELAY), ...rules })
 }
 
-function describeVerdict({ conclusion }: Judgement): string {
+function describeVerdict({ conclusion }: RunJudgement): string {
   if (conclusion.verdict === 'pass') return 'pass'
   return conclusion.verdict === 'fail'
     ? conclusion.violation.kind
@@ -200,7 +200,7 @@ describe('with a baseline', () => {
   const copy = { others: [item(AUDIT, 0, 0)] }
   const learned = (more = {}) => {
     const model = { topics: ['out'], sideTopics: [], expected: () => undefined, ...more } as never
-    return { targets: [new Target({ output: 'out', guarantee: 'at-least-once' }, { model })] }
+    return { targets: [new OutputTarget({ output: 'out', guarantee: 'at-least-once' }, { model })] }
   }
 
   it('an output that it did not have prevents a pass', () => {
@@ -229,7 +229,7 @@ it.each([
   ['at-least-once', 'pass'],
   ['exactly-once', 'duplicated'],
 ] as const)('a copy during the last shutdown is judged under %s as %s', (guarantee, verdict) => {
-  const targets = [new Target({ output: 'out', guarantee })]
+  const targets = [new OutputTarget({ output: 'out', guarantee })]
   expect(verdictOf(3, [complete(), send(1), exit(), reading(3)], { targets })).toBe(verdict)
 })
 
@@ -241,8 +241,8 @@ it('names a record that was overtaken', () => {
 
 it('fails an aggregate only after all input is committed and the process has ended', () => {
   const expectation = { output: 'out', guarantee: 'final-value' } as const
-  const finals = finalsOf(new Target(expectation), [item(OUT, 0, 0, 7)])
-  const targets = [new Target(expectation, { model: { finals, topics: ['out'] } as never })]
+  const finals = finalsOf(new OutputTarget(expectation), [item(OUT, 0, 0, 7)])
+  const targets = [new OutputTarget(expectation, { model: { finals, topics: ['out'] } as never })]
   const verdictAfter = (committed: number, ending: object[], isExhausted = true) => {
     const read = { ...reading(committed, 1), inputs: 1 }
     return verdictOf(1, [START, relay(0), read, ending, read], { targets }, { isExhausted })
@@ -257,7 +257,7 @@ it('fails an aggregate only after all input is committed and the process has end
 it.each(['at-least-once', 'final-value'] as const)(
   'fails %s for an output of an aborted record',
   (guarantee) => {
-    const targets = [new Target({ output: 'out', guarantee })]
+    const targets = [new OutputTarget({ output: 'out', guarantee })]
     const extras = [{ item: item(IN, 1, 1), original: null, isAborted: true, fault: 1 }]
     const steps = [
       fetch(0, 1, { isReadCommitted: false }),
@@ -381,13 +381,13 @@ it.each([
   }))
   const { warnings } = judge(
     { ...history, faults },
-    rulesOf(new Target({ output: 'out', guarantee })),
+    rulesOf(new OutputTarget({ output: 'out', guarantee })),
   )
   expect(warnings.join().includes('did not test idempotence')).toBe(warns)
 })
 
 it('compares values with the input if that is requested', () => {
-  const targets = [new Target({ output: 'out', guarantee: 'at-least-once', values: 'input' })]
+  const targets = [new OutputTarget({ output: 'out', guarantee: 'at-least-once', values: 'input' })]
   const changed = send(0, { records: [item(OUT, 0, 0, 7)] })
   expect(verdictOf(3, complete(), { targets })).toBe('pass')
   expect(verdictOf(3, [complete(), changed], { targets })).toBe('wrong-value')

@@ -8,7 +8,7 @@ import { RunClock } from '../../../../scenarios/chaos/run-clock.ts'
 import { summarizeContents } from '../../../../scenarios/chaos/verdict/compare-contents.ts'
 import { judge } from '../../../../scenarios/chaos/verdict/judge.ts'
 import type { Rules } from '../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../scenarios/chaos/verdict/target.ts'
 import { Completion } from '../../../../scenarios/chaos/watch/completion.ts'
 import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
 import type { Clock } from '../../../../src/ports/clock.ts'
@@ -244,7 +244,7 @@ export async function runModel(model: Model) {
 
 function rulesOf(guarantee: Guarantee): Rules {
   return {
-    targets: [new Target({ output: 'out', guarantee, deadLetters: ['rejected'] })],
+    targets: [new OutputTarget({ output: 'out', guarantee, deadLetters: ['rejected'] })],
     input: 'unlimited',
     hasUndecodable: false,
     app: 'command',

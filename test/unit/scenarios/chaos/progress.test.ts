@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest'
 import { WitnessCounter } from '../../../../scenarios/chaos/faults/witness.ts'
 import { RunClock } from '../../../../scenarios/chaos/run-clock.ts'
-import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../scenarios/chaos/verdict/target.ts'
 import { CatchUp } from '../../../../scenarios/chaos/watch/catch-up.ts'
-import { Progress } from '../../../../scenarios/chaos/watch/progress.ts'
+import { ApplicationProgress } from '../../../../scenarios/chaos/watch/progress.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { settle } from '../../../support/sim/sim-promise.ts'
 import {
@@ -27,9 +27,11 @@ const EXPECTATION = {
 } as const
 const evenOnly = (id: string) => (Number(id) % 2 === 0 ? undefined : [])
 const SHAPES = {
-  copy: new Target(EXPECTATION),
-  filter: new Target(EXPECTATION, { model: { topics: ['out'], expected: evenOnly } as never }),
-  aggregate: new Target({ output: 'out', guarantee: 'final-value' }),
+  copy: new OutputTarget(EXPECTATION),
+  filter: new OutputTarget(EXPECTATION, {
+    model: { topics: ['out'], expected: evenOnly } as never,
+  }),
+  aggregate: new OutputTarget({ output: 'out', guarantee: 'final-value' }),
 }
 const IN_TRANSACTION = { isTransactional: true, producerId: 1 }
 const OTHER_GROUP = { kind: 'subscription', group: 'other', topic: 'in' }
@@ -39,10 +41,10 @@ const inputs = (count: number) => range(count).map((id) => item(IN, id, id))
 const clockOf = (world: SimWorld) => new RunClock(world.node('runner').ports.clock)
 
 /** The application has finished record 0 before these steps. */
-function progressOf(steps: object[], target = SHAPES.copy): Progress {
+function progressOf(steps: object[], target = SHAPES.copy): ApplicationProgress {
   const evidence: object[] = []
   const traffic = { evidence, fetched: new Set(['in', 'retries']) }
-  const progress = new Progress(traffic as never, { targets: [target] } as never)
+  const progress = new ApplicationProgress(traffic as never, { targets: [target] } as never)
 
   for (const event of historyOf(0, [relay(0), ...steps]).events) {
     evidence.push(event)
@@ -82,7 +84,7 @@ it.each<[string, object[], number]>([
 })
 
 describe('after a fault', () => {
-  function waitFor(progress: Progress, silent?: string) {
+  function waitFor(progress: ApplicationProgress, silent?: string) {
     const world = new SimWorld({ seed: 1 })
     const catchUp = new CatchUp({
       clock: clockOf(world),

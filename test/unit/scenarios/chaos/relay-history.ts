@@ -1,5 +1,5 @@
 // Builds histories of a relay from "in" to "out". A record's ID is its input offset.
-import type { Evidence } from '../../../../scenarios/chaos/history/evidence.ts'
+import type { EvidenceEntry } from '../../../../scenarios/chaos/history/evidence.ts'
 import {
   eventsOf,
   NO_CONTENTS,
@@ -8,7 +8,7 @@ import {
 } from '../../../../scenarios/chaos/history/history.ts'
 import type { Item } from '../../../../scenarios/chaos/record-id.ts'
 import type { Rules, Run } from '../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../scenarios/chaos/verdict/target.ts'
 import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
 
 export const IN = { topic: 'in', partition: 0 }
@@ -16,7 +16,7 @@ export const OUT = { topic: 'out', partition: 0 }
 const DONE = { error: 'NONE', isDelivered: true, isTransactional: false }
 export const PENDING = { error: null, isDelivered: false }
 export const NOT_LEADER = { error: 'NOT_LEADER_OR_FOLLOWER' }
-export const RELAY = new Target({ output: 'out', guarantee: 'ordered' })
+export const RELAY = new OutputTarget({ output: 'out', guarantee: 'ordered' })
 
 export const range = (length: number) => Array.from({ length }, (_, index) => index)
 export const item = (place: typeof IN, offset: number, key: number, value = 0): Item => ({
@@ -75,7 +75,9 @@ export function reading(committed: number, end = committed, more = {}) {
 
 /** The events are 10 ms apart. The outputs and the faults follow from them. */
 export function historyOf(inputs: number, steps: object[], more: Partial<Contents> = {}): History {
-  const events = steps.flat().map((step, index) => ({ ...step, atMs: index * 10 })) as Evidence[]
+  const events = steps
+    .flat()
+    .map((step, index) => ({ ...step, atMs: index * 10 })) as EvidenceEntry[]
   const outputs: Item[] = []
   for (const entry of eventsOf({ events }, 'produce')) {
     entry.baseOffset = entry.error === 'NONE' ? outputs.length : -1
@@ -106,7 +108,7 @@ export function historyOf(inputs: number, steps: object[], more: Partial<Content
   return { events, faults, contents: { ...NO_CONTENTS, ...contents, ...more } }
 }
 
-export function rulesOf(target: Target): Rules {
+export function rulesOf(target: OutputTarget): Rules {
   return {
     targets: [target],
     input: 'unlimited',

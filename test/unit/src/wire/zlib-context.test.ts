@@ -6,7 +6,7 @@ import {
   type ZstdDecompress,
 } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { Output, RETAINED_BYTES_MAX } from '../../../../src/wire/compression/output.ts'
+import { DecompressedOutput, RETAINED_BYTES_MAX } from '../../../../src/wire/compression/output.ts'
 import { ZlibContext } from '../../../../src/wire/compression/zlib-context.ts'
 
 type WriteSync = (...args: unknown[]) => void
@@ -29,7 +29,7 @@ function decompressAll(parts: readonly Buffer[], wrap = (write: WriteSync): Writ
     decompressSync: zstdDecompressSync,
   })
 
-  const output = new Output('zstd', 2 * RETAINED_BYTES_MAX)
+  const output = new DecompressedOutput('zstd', 2 * RETAINED_BYTES_MAX)
   for (const part of parts) context.decompress(zstdCompressSync(part), output)
   return { isIntact: output.borrow().equals(Buffer.concat(parts)), streamCount }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Player } from '../../../../teaching/app/playground/player.ts'
+import { PagePlayer } from '../../../../teaching/app/playground/player.ts'
 import type { Setup } from '../../../../teaching/model/playground.ts'
 import { Playground } from '../../../../teaching/playground/playground.ts'
 import { SOLUTIONS } from '../../../support/playground/challenge-solutions.ts'
@@ -7,7 +7,7 @@ import { LONG } from '../../../support/tiers/long-tests.ts'
 
 const SANDBOX: Setup = { kind: 'sandbox' }
 
-function until(player: Player, holds: () => boolean) {
+function until(player: PagePlayer, holds: () => boolean) {
   return new Promise<void>((resolve) => {
     if (holds()) resolve()
     player.subscribe(() => holds() && resolve())
@@ -16,7 +16,7 @@ function until(player: Player, holds: () => boolean) {
 
 /** Resolves when the run is prepared, with a player that has seen one animation frame. */
 async function start(setup: Setup) {
-  const player = new Player(new Playground())
+  const player = new PagePlayer(new Playground())
   await player.load({ setup, seed: 1 })
   await player.traceHash()
   player.setMode('playing')
@@ -24,7 +24,7 @@ async function start(setup: Setup) {
   return player
 }
 
-const elapsedMs = ({ state: { run } }: Player) => run!.atMs - run!.startMs
+const elapsedMs = ({ state: { run } }: PagePlayer) => run!.atMs - run!.startMs
 
 it('plays at the chosen speed, with one call at a time, and does not jump after a gap', async () => {
   const player = await start(SANDBOX)
@@ -130,7 +130,7 @@ it('selects no message at a step of a recording, which has none', async () => {
 })
 
 /** Plays for this much simulated time, or until the run pauses itself. */
-async function play(player: Player, ms: number) {
+async function play(player: PagePlayer, ms: number) {
   const endMs = elapsedMs(player) + ms
   player.setMode('paused')
   player.setMode('playing')

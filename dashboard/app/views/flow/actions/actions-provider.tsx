@@ -1,7 +1,7 @@
 import { createContext, type ComponentChildren, type JSX } from 'preact'
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import { isTaught } from '../../../../model/concepts.ts'
-import type { Endpoint } from '../../../../../failures/history/traffic.ts'
+import type { MessageEndpoint } from '../../../../../failures/history/traffic.ts'
 import { useDashboard } from '../../../state/context.ts'
 import { useAction } from '../../../state/requests.ts'
 import { MachineMenu } from './machine-menu.tsx'
@@ -15,7 +15,7 @@ export interface PictureControls {
 }
 
 interface OpenMenu {
-  readonly endpoint: Endpoint
+  readonly endpoint: MessageEndpoint
   /** The place of the button that has opened it. */
   readonly anchor: DOMRect
   /** Returns the focus to the machine, whose box may have been replaced meanwhile. */

@@ -1,5 +1,5 @@
 import type { Frame } from '../../../../model/frame.ts'
-import type { ClientState, Endpoint } from '../../../../../failures/history/traffic.ts'
+import type { ClientState, MessageEndpoint } from '../../../../../failures/history/traffic.ts'
 import { request } from '../../../state/requests.ts'
 import {
   clientMachine,
@@ -55,14 +55,18 @@ function liveClient(
 }
 
 /** `clients` also covers the clients that the picture does not show. */
-function sideOf(machines: readonly Machine[], machine: Machine, peers: Peers): readonly Endpoint[] {
+function sideOf(
+  machines: readonly Machine[],
+  machine: Machine,
+  peers: Peers,
+): readonly MessageEndpoint[] {
   if (peers === 'clients') return ['clients']
   if (peers === 'all') return isClient(machine) ? ['brokers'] : ['brokers', 'clients']
   return listPeers(machines, machine, peers).map(endOf)
 }
 
 /** Escapes a client ID that the control API would read as a group or as a pattern. */
-function endOf({ endpoint }: Machine): Endpoint {
+function endOf({ endpoint }: Machine): MessageEndpoint {
   if (typeof endpoint === 'number' || !/^(brokers|clients|\/.+\/)$/.test(endpoint)) return endpoint
   return `/^${endpoint.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)}$/`
 }

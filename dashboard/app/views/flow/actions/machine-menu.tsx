@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import type { Endpoint } from '../../../../../failures/history/traffic.ts'
+import type { MessageEndpoint } from '../../../../../failures/history/traffic.ts'
 import { Dialog } from '../../../components/dialog.tsx'
 import { Form, SelectField, TextField, type FormValues } from '../../../components/fields.tsx'
 import { Icon } from '../../../components/icon.tsx'
@@ -13,7 +13,7 @@ import {
   type Machine,
   type Peers,
   type PictureActions,
-  type Sender,
+  type RecordSender,
 } from './picture-actions.ts'
 import { SettingRows } from './setting-rows.tsx'
 import { VERBS } from './verbs.ts'
@@ -32,7 +32,7 @@ interface SectionProps {
 }
 
 interface MachineMenuProps extends Omit<SectionProps, 'machine'> {
-  readonly endpoint: Endpoint
+  readonly endpoint: MessageEndpoint
   readonly anchor: DOMRect
   readonly onClose: () => void
 }
@@ -87,7 +87,7 @@ export function MachineMenu({
 }
 
 interface SendFormProps extends Omit<SectionProps, 'run'> {
-  readonly sender: Sender
+  readonly sender: RecordSender
   readonly onSent: () => void
 }
 

@@ -1,5 +1,5 @@
 import type { NodeState, ProcessState } from '../../../../model/frame.ts'
-import type { CutState, Endpoint } from '../../../../../failures/history/traffic.ts'
+import type { CutState, MessageEndpoint } from '../../../../../failures/history/traffic.ts'
 import type { CUT_PEERS, MachineAction } from '../../../../model/machine-actions.ts'
 
 /** What the viewer can do in the picture. A method rejects with a message for the viewer. */
@@ -22,14 +22,14 @@ export type Verb = MachineAction | 'resume' | 'restart' | 'remove'
 
 /** A node or a client. */
 export interface Machine {
-  readonly endpoint: Endpoint
+  readonly endpoint: MessageEndpoint
   /** As in the middle of a sentence, such as `broker 1`. */
   readonly name: string
   readonly roles: readonly Role[]
   readonly process: ProcessState
   /** Includes those that do not apply in its current state. */
   readonly verbs: readonly Verb[]
-  readonly sender?: Sender
+  readonly sender?: RecordSender
   readonly settings?: readonly Setting[]
   /** One sentence about its work. */
   readonly detail?: string
@@ -42,7 +42,7 @@ type Role = Exclude<PeerGroup, 'all'>
 /** The other end of one link, or of several. */
 export type Peers = Machine | PeerGroup
 
-export interface Sender {
+export interface RecordSender {
   readonly topics: readonly string[]
   /** Set if the page cannot make the producer send, and writes to its topics instead. */
   readonly usesPageClient?: true

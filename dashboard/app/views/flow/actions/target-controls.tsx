@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX, RefObject } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { Endpoint } from '../../../../../failures/history/traffic.ts'
+import type { MessageEndpoint } from '../../../../../failures/history/traffic.ts'
 import { Icon } from '../../../components/icon.tsx'
 import type { PictureTarget } from '../../../state/picture-target.ts'
 import { ControlsContext, type PictureControls } from './actions-provider.tsx'
@@ -13,7 +13,7 @@ export function TargetControls({ target }: { readonly target: PictureTarget }): 
   if (controls === null) return null
 
   const { machines, canCut } = controls.actions
-  const endpoints: readonly Endpoint[] =
+  const endpoints: readonly MessageEndpoint[] =
     target.kind === 'link' ? [target.from, target.to] : [target.id]
   const [machine, peer] = machines.filter(({ endpoint }) => endpoints.includes(endpoint))
   if (machine === undefined) return null

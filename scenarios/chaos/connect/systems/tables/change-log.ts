@@ -8,8 +8,8 @@ import type { SinkEntry } from '../../../scenario.ts'
 import { describePosition } from '../../../verdict/delivery.ts'
 import type { Cells } from './scratch-database.ts'
 import type { Values } from './table-copy.ts'
-import { findName, type Field, type Flow, type SinkTable } from './table-flow.ts'
-import type { Trace } from './transform-trace.ts'
+import { findName, type FlowField, type Flow, type SinkTable } from './table-flow.ts'
+import type { TransformTrace } from './transform-trace.ts'
 import { interpret, isSameValue, normalize, textOfCell } from './value-forms.ts'
 
 /** The header in which an input record of a sink has its ID. */
@@ -17,21 +17,21 @@ export const ID_HEADER = 'kafkette.id'
 /** No setting changes the form of these in a topic. */
 const PLAIN_KINDS = new Set(['integer', 'text', 'uuid'])
 
-export type Operation = 'insert' | 'update' | 'delete'
+export type RowOperation = 'insert' | 'update' | 'delete'
 
-export interface Change {
+export interface LoggedChange {
   readonly id: string
-  readonly operation: Operation
-  readonly row: Row
+  readonly operation: RowOperation
+  readonly row: LoggedRow
   /** The row after the change, or before a delete. */
   readonly values: Values
   /** Where it has been seen. */
   readonly arrivals: Set<SinkTable | 'topic'>
 }
 
-export interface Row {
+export interface LoggedRow {
   readonly flow: Flow
-  readonly changes: Change[]
+  readonly changes: LoggedChange[]
   /** The values that the sink's table had before the first change, with `insert.mode=update`. */
   readonly initial?: Values | undefined
   isReferenced: boolean
@@ -47,20 +47,20 @@ export interface TableReading {
 }
 
 interface FlowRows {
-  readonly inOrder: Row[]
-  readonly byIdentity: Map<string, Row>
+  readonly inOrder: LoggedRow[]
+  readonly byIdentity: Map<string, LoggedRow>
 }
 
 export class ChangeLog {
-  readonly changes = new Map<string, Change>()
+  readonly changes = new Map<string, LoggedChange>()
   /** The first wrong value in the topic of each flow. */
   readonly topicProblems = new Map<Flow, string>()
   readonly #rows = new Map<Flow, FlowRows>()
   /** A tombstone has only the key, in a form that depends on the transforms and the converter. */
-  readonly #byRecordKey = new Map<string, Set<Row>>()
+  readonly #byRecordKey = new Map<string, Set<LoggedRow>>()
   readonly #byPosition = new Map<string, { record: RecordContent; ids: readonly string[] }>()
 
-  rowsOf(flow: Flow): readonly Row[] {
+  rowsOf(flow: Flow): readonly LoggedRow[] {
     return this.#rows.get(flow)?.inOrder ?? []
   }
 
@@ -69,7 +69,7 @@ export class ChangeLog {
   }
 
   /** Knows the change during `write`, because its record can arrive before the database responds. */
-  async add(change: Change, write: () => Promise<void>): Promise<void> {
+  async add(change: LoggedChange, write: () => Promise<void>): Promise<void> {
     const { id, row, values } = change
     const { inOrder, byIdentity } = getOrInsert(this.#rows, row.flow, (): FlowRows => ({
       inOrder: [],
@@ -115,9 +115,9 @@ export class ChangeLog {
         .map(({ trace }) => ({ flow, trace })),
     )
     const isOpaque = sources.some(({ flow }) => flow.obstacle !== null)
-    const shown: Change[] = []
+    const shown: LoggedChange[] = []
     const problems: string[] = []
-    const present = new Set<Row>()
+    const present = new Set<LoggedRow>()
 
     for (const cells of stored) {
       const [match] = sources.flatMap(({ flow, trace }) => this.#match(flow, trace, cells) ?? [])
@@ -168,11 +168,11 @@ export class ChangeLog {
     return this.#search(parts.join(' ')).map(({ id }) => id)
   }
 
-  #search(text: string): readonly Change[] {
+  #search(text: string): readonly LoggedChange[] {
     return [...new Set(text.match(/\d{8,}/g))].flatMap((id) => this.changes.get(id) ?? [])
   }
 
-  #findChange(flow: Flow, { keyBytes, bytes }: RecordContent): Change | undefined {
+  #findChange(flow: Flow, { keyBytes, bytes }: RecordContent): LoggedChange | undefined {
     // A Produce request still has the serialized form of a registered schema.
     if (bytes?.[0] === 0) return undefined
 
@@ -197,11 +197,11 @@ export class ChangeLog {
   }
 
   /** Finds the row with these cells' key, and the last of its versions that are most like them. */
-  #match(flow: Flow, trace: Trace, cells: Cells): Match | undefined {
+  #match(flow: Flow, trace: TransformTrace, cells: Cells): Match | undefined {
     if (flow.obstacle !== null) return undefined
 
     const names = Object.keys(cells)
-    const cellOf = ({ name }: Field): unknown =>
+    const cellOf = ({ name }: FlowField): unknown =>
       cells[findName(names, trace.fields.get(name) ?? name) ?? '']
     const key = flow.identity.map((field) => interpret(field.type, cellOf(field))[0])
     const row = this.#rows.get(flow)?.byIdentity.get(JSON.stringify(key))
@@ -231,10 +231,10 @@ export class ChangeLog {
 }
 
 interface Match {
-  readonly row: Row
+  readonly row: LoggedRow
   /** An index into the row's changes, or -1 for its initial values. */
   readonly version: number
-  readonly differences: readonly { readonly field: Field; readonly text: string }[]
+  readonly differences: readonly { readonly field: FlowField; readonly text: string }[]
 }
 
 function isSameRecord(a: RecordContent, b: RecordContent): boolean {
@@ -242,16 +242,16 @@ function isSameRecord(a: RecordContent, b: RecordContent): boolean {
   return isSame(a.keyBytes, b.keyBytes) && isSame(a.bytes, b.bytes)
 }
 
-export function isDeleted({ changes }: Row): boolean {
+export function isDeleted({ changes }: LoggedRow): boolean {
   return changes.at(-1)?.operation === 'delete'
 }
 
 /** Whether a change has reached the table of every sink, or the topic if there is none. */
-export function hasArrived({ row, arrivals }: Change): boolean {
+export function hasArrived({ row, arrivals }: LoggedChange): boolean {
   return arrivals.size > 0 && row.flow.destinations.every(({ table }) => arrivals.has(table))
 }
 
-export function describeRow({ flow, changes }: Row): string {
+export function describeRow({ flow, changes }: LoggedRow): string {
   const pairs = flow.identity.map(({ name }) => `${name}=${changes[0]?.values.get(name)}`)
   return pairs.length === 0 ? 'a row' : `the row (${pairs.join(', ')})`
 }
@@ -261,7 +261,10 @@ function identityOf({ identity, fields }: Flow, values: Values): string {
   return JSON.stringify(parts.map(({ name, type }) => normalize(type, values.get(name) ?? '')))
 }
 
-function readRecord(bytes: Buffer | null, trace: Trace): { cells: Cells; isDelete: boolean } {
+function readRecord(
+  bytes: Buffer | null,
+  trace: TransformTrace,
+): { cells: Cells; isDelete: boolean } {
   const json = parseJson(bytes)
   const value =
     isObject(json) && Object.keys(json).join() === 'schema,payload' ? json['payload'] : json

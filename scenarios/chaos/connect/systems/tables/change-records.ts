@@ -20,8 +20,8 @@ import type { RecordToProduce } from '../../../../../fixture/index.ts'
 import { present } from '../../../../../src/base/assert.ts'
 import { converterOf } from '../../sample-records.ts'
 import { transformsOf, type Settings } from '../settings.ts'
-import { ID_HEADER, type Change } from './change-log.ts'
-import type { Field, Flow } from './table-flow.ts'
+import { ID_HEADER, type LoggedChange } from './change-log.ts'
+import type { FlowField, Flow } from './table-flow.ts'
 import { MAX_INT32 } from './table-shape.ts'
 import type { TableSink } from './table-sink.ts'
 
@@ -62,7 +62,7 @@ export class ChangeEncoder {
     this.#keyConverter = converterOf('key', sink.settings, worker).name
   }
 
-  async encode(change: Change): Promise<RecordToProduce> {
+  async encode(change: LoggedChange): Promise<RecordToProduce> {
     const { header } = this.#flow
     const key = this.#keyOf(change)
     const value = this.#valueOf(change)
@@ -80,7 +80,7 @@ export class ChangeEncoder {
     for (const converter of Object.values(this.#converters)) converter.close?.()
   }
 
-  #keyOf({ values, row }: Change): Data {
+  #keyOf({ values, row }: LoggedChange): Data {
     const { keyMode, keyFields, isDebezium, settings } = this.#sink
     const { fields, key, identity } = this.#flow
     const parts = (key.length > 0 ? fields.filter(({ name }) => key.includes(name)) : identity).map(
@@ -108,7 +108,7 @@ export class ChangeEncoder {
   }
 
   /** Null is a tombstone. A change is one record, so a delete is either that or a change event. */
-  #valueOf({ operation, values }: Change): Data | null {
+  #valueOf({ operation, values }: LoggedChange): Data | null {
     const { trace, fields, origin } = this.#flow
     const members = fields.flatMap((field) => {
       const name = trace.fields.get(field.name)
@@ -160,7 +160,7 @@ export class ChangeEncoder {
   }
 }
 
-function dataOf({ type, column, isUnique }: Field, text: string | null): Data {
+function dataOf({ type, column, isUnique }: FlowField, text: string | null): Data {
   const options = { optional: !column.isRequired && !isUnique }
   const data = (schema: Schema, parse: (text: string) => Value): Data => ({
     schema,

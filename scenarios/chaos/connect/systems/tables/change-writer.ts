@@ -5,22 +5,22 @@ import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 import {
   hasArrived,
   isDeleted,
-  type Change,
+  type LoggedChange,
   type ChangeLog,
-  type Operation,
-  type Row,
+  type RowOperation,
+  type LoggedRow,
 } from './change-log.ts'
 import { acceptsRow } from './check-solver.ts'
 import { referencedBy, type Values } from './table-copy.ts'
-import { mapFields, mapValues, type Field, type Flow } from './table-flow.ts'
-import type { Step } from './value-generators.ts'
+import { mapFields, mapValues, type FlowField, type Flow } from './table-flow.ts'
+import type { GeneratorStep } from './value-generators.ts'
 
 const MAX_REJECTIONS = 60
 const MAX_UPDATES = 2
 /** Examining every row for each change would take seconds for the backlog of a benchmark. */
 const MAX_CANDIDATES = 256
 const NULL_PERMILLE = 100
-const MIX: readonly Operation[] = ['insert', 'insert', 'insert', 'update', 'update', 'delete']
+const MIX: readonly RowOperation[] = ['insert', 'insert', 'insert', 'update', 'update', 'delete']
 
 export interface WriterOptions {
   readonly flows: readonly Flow[]
@@ -49,7 +49,7 @@ export class ChangeWriter {
   }
 
   /** Changes are committed in the order of the calls. Rejects if no table accepts a row. */
-  write(id: string): Promise<Change> {
+  write(id: string): Promise<LoggedChange> {
     const written = this.#last.then(() => this.#options.log.changes.get(id) ?? this.#write(id))
     this.#last = written
     return written
@@ -59,7 +59,7 @@ export class ChangeWriter {
     return (this.rejections.get(flow)?.count ?? 0) >= MAX_REJECTIONS
   }
 
-  async #write(id: string): Promise<Change> {
+  async #write(id: string): Promise<LoggedChange> {
     const { flows, log, mayHaveZombie } = this.#options
 
     for (let attempt = 0; attempt < 4 * MAX_REJECTIONS * flows.length; attempt += 1) {
@@ -84,10 +84,10 @@ export class ChangeWriter {
     )
   }
 
-  #propose(flow: Flow, step: Step): Change | undefined {
+  #propose(flow: Flow, step: GeneratorStep): LoggedChange | undefined {
     const operation = this.#pick(MIX) ?? 'insert'
     const change = { id: `${step.id}`, arrivals: new Set<never>() }
-    const isOpen = (row: Row): boolean =>
+    const isOpen = (row: LoggedRow): boolean =>
       isSettled(row) &&
       !row.isFinal &&
       (operation === 'delete' ? !row.isReferenced : row.changes.length <= MAX_UPDATES)
@@ -115,7 +115,7 @@ export class ChangeWriter {
   }
 
   /** Returns undefined while a table that the row must reference has no row. */
-  #newValues(flow: Flow, step: Step): Values | undefined {
+  #newValues(flow: Flow, step: GeneratorStep): Values | undefined {
     const { fields, identity, links, obstacle } = flow
     const values = new Map(fields.map((field) => [field.name, this.#generate(field, step)]))
 
@@ -148,7 +148,7 @@ export class ChangeWriter {
   }
 
   /** Returns undefined unless the outputs can tell the result from every earlier version. */
-  #modify(flow: Flow, versions: readonly Values[], step: Step): Values | undefined {
+  #modify(flow: Flow, versions: readonly Values[], step: GeneratorStep): Values | undefined {
     const mutable = mutableFieldsOf(flow)
     const values = new Map(versions.at(-1))
     for (const field of mutable) values.set(field.name, this.#generate(field, step))
@@ -158,7 +158,7 @@ export class ChangeWriter {
     return versions.every(differs) ? values : undefined
   }
 
-  async #commit(change: Change): Promise<boolean> {
+  async #commit(change: LoggedChange): Promise<boolean> {
     const { flow } = change.row
     const reason = await this.#apply(change).catch(messageOf)
 
@@ -170,11 +170,11 @@ export class ChangeWriter {
   }
 
   /** Returns why the change is invalid, or null. */
-  async #apply(change: Change): Promise<string | null> {
+  async #apply(change: LoggedChange): Promise<string | null> {
     const { log, hasSource } = this.#options
     const { operation, values, row } = change
     const { origin, identity, fields, destinations } = row.flow
-    const select = (some: readonly Field[]): Values =>
+    const select = (some: readonly FlowField[]): Values =>
       new Map(some.map(({ name }) => [name, values.get(name) ?? null]))
     if (operation === 'insert' && log.hasRow(row.flow, values)) return 'its keys have run out'
 
@@ -202,7 +202,7 @@ export class ChangeWriter {
   }
 
   /** The rows, or a random range of them. It starts at an even index. */
-  #candidatesOf(flow: Flow): readonly Row[] {
+  #candidatesOf(flow: Flow): readonly LoggedRow[] {
     const rows = this.#options.log.rowsOf(flow)
     if (rows.length <= MAX_CANDIDATES) return rows
 
@@ -210,7 +210,7 @@ export class ChangeWriter {
     return rows.slice(start, start + MAX_CANDIDATES)
   }
 
-  #generate({ mayBeNull, generate }: Field, step: Step): string | null {
+  #generate({ mayBeNull, generate }: FlowField, step: GeneratorStep): string | null {
     return mayBeNull && this.#random.chance(NULL_PERMILLE) ? null : generate(step)
   }
 
@@ -220,7 +220,7 @@ export class ChangeWriter {
 }
 
 /** The fields that an update changes. A poll finds no update that keeps the timestamp. */
-export function mutableFieldsOf({ fields, links }: Flow): readonly Field[] {
+export function mutableFieldsOf({ fields, links }: Flow): readonly FlowField[] {
   if (
     fields.some(({ isCursor, isUnique, type }) => isCursor && isUnique && type.kind !== 'integer')
   )
@@ -234,6 +234,6 @@ export function mutableFieldsOf({ fields, links }: Flow): readonly Field[] {
   )
 }
 
-function isSettled(row: Row): boolean {
+function isSettled(row: LoggedRow): boolean {
   return !isDeleted(row) && row.changes.every(hasArrived)
 }

@@ -1,12 +1,12 @@
 // Chooses generators that satisfy the CHECK constraints. The database evaluates each attempt.
 import { findMentioned, splitSql } from './sql-expressions.ts'
 import type { TableCopy, Values } from './table-copy.ts'
-import type { Field } from './table-flow.ts'
-import type { Check, Column } from './table-shape.ts'
-import { proposeGenerators, type Generator, type Step } from './value-generators.ts'
+import type { FlowField } from './table-flow.ts'
+import type { Check, ShapeColumn } from './table-shape.ts'
+import { proposeGenerators, type Generator, type GeneratorStep } from './value-generators.ts'
 
 const MAX_COMBINATIONS = 500
-export const SAMPLES: readonly Step[] = [0, 1, 2, 3, 4, 5, 88, 999].map((count) => ({
+export const SAMPLES: readonly GeneratorStep[] = [0, 1, 2, 3, 4, 5, 88, 999].map((count) => ({
   id: 1_234_567_000 + count,
   count,
 }))
@@ -14,23 +14,23 @@ export const SAMPLES: readonly Step[] = [0, 1, 2, 3, 4, 5, 88, 999].map((count) 
 /** A table, and the field that fills each of its columns. */
 export interface FilledTable {
   readonly copy: TableCopy
-  readonly fields: ReadonlyMap<string, Field>
+  readonly fields: ReadonlyMap<string, FlowField>
 }
 
 interface Condition {
   readonly table: FilledTable
   readonly check: Check
-  readonly fields: readonly Field[]
+  readonly fields: readonly FlowField[]
 }
 
 /** Sets the generator of each field, and adds the checks that it cannot satisfy to `unsolved`. */
 export async function solveChecks(
-  fields: readonly Field[],
+  fields: readonly FlowField[],
   tables: readonly FilledTable[],
   presets: ReadonlyMap<string, Generator>,
 ): Promise<void> {
   const conditions = tables.flatMap(conditionsOf)
-  const candidates = new Map<Field, readonly Generator[]>()
+  const candidates = new Map<FlowField, readonly Generator[]>()
 
   for (const field of fields) {
     const own = conditions.filter((each) => each.fields.includes(field))
@@ -78,7 +78,7 @@ function conditionsOf(table: FilledTable): readonly Condition[] {
 
 /** The generators that satisfy the checks of this field alone. The field gets the first. */
 async function findCandidates(
-  field: Field,
+  field: FlowField,
   conditions: readonly Condition[],
   preset: Generator | undefined,
 ): Promise<readonly Generator[]> {
@@ -111,8 +111,8 @@ async function findCandidates(
 
 /** Restores the generators unless it succeeds. */
 async function search(
-  fields: readonly Field[],
-  candidates: ReadonlyMap<Field, readonly Generator[]>,
+  fields: readonly FlowField[],
+  candidates: ReadonlyMap<FlowField, readonly Generator[]>,
   conditions: readonly Condition[],
 ): Promise<boolean> {
   if (await holds(conditions)) return true
@@ -167,7 +167,7 @@ async function evaluate(
 ): Promise<boolean> {
   const { database, shape } = copy
   const inputs = inputsOf(copy, expression)
-  const cellOf = ({ name, kind, sqlType }: Column, row: Values): string => {
+  const cellOf = ({ name, kind, sqlType }: ShapeColumn, row: Values): string => {
     const literal = database.literal(row.get(name) ?? null, kind)
     return `${database.kind === 'postgres' ? `CAST(${literal} AS ${sqlType})` : literal} AS ${database.listOf([name])}`
   }
@@ -191,7 +191,7 @@ async function evaluate(
 function inputsOf(
   { shape: { columns }, database: { kind } }: TableCopy,
   expression: string,
-): readonly Column[] {
+): readonly ShapeColumn[] {
   const nested = findMentioned(expression, columns, kind).map((column) => column.expression ?? '')
   return findMentioned([expression, ...nested].join(), columns, kind).filter(
     ({ filling }) => filling !== 'generated',

@@ -1,6 +1,6 @@
 // Generators for the columns that a transform parses, which must not get arbitrary values.
 import { DatePattern } from '../../../../../src/base/dates/date-pattern.ts'
-import type { Column } from './table-shape.ts'
+import type { ShapeColumn } from './table-shape.ts'
 import type { Conversion } from './transform-trace.ts'
 import { DAY_MS, type Generator } from './value-generators.ts'
 
@@ -8,7 +8,7 @@ const START_MS = Date.UTC(2001, 0, 1)
 const ZEROS: Readonly<Record<string, number>> = { seconds: 0, microseconds: 6, nanoseconds: 9 }
 
 /** Returns undefined if the conversion accepts the column's usual values. */
-export function generatorFor({ kind }: Column, conversion: Conversion): Generator | undefined {
+export function generatorFor({ kind }: ShapeColumn, conversion: Conversion): Generator | undefined {
   if (conversion.to === 'number')
     return kind === 'text' ? ({ count }) => `${1 + (count % conversion.limit)}` : undefined
 

@@ -2,7 +2,7 @@
 import { findColumn, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { findMentioned, findStrings, splitSql, tokenizeGroups, unquote } from './sql-expressions.ts'
-import { parseType, type Column, type ForeignKey, type TableShape } from './table-shape.ts'
+import { parseType, type ShapeColumn, type ForeignKey, type TableShape } from './table-shape.ts'
 
 // These match a definition in which each quoted token and each group is a placeholder such as <3>.
 const CONSTRAINT_NAME = /\bCONSTRAINT *(?:<\d+>|[^ <]+)/gi
@@ -82,7 +82,7 @@ function parseCreateTable(sql: string, id: TableId, kind: 'mysql' | 'sqlite'): T
 
   const [body = '', ...options] = fromFirstGroup(tokenizeGroups(sql, kind))
   const parts = split(body).map((part) => part.replaceAll(CONSTRAINT_NAME, '').trim())
-  const columns: Column[] = []
+  const columns: ShapeColumn[] = []
   const constraints: string[] = []
   const key: string[] = []
   const unique: string[] = []
@@ -131,12 +131,12 @@ function parseColumn(
   text: string,
   show: (text?: string) => string,
   kind: 'mysql' | 'sqlite',
-): Column {
+): ShapeColumn {
   const [, name, type, clauses = ''] = COLUMN.exec(text) ?? []
   const sqlType = show(type)
   const expression = /\bAS *(<\d+>)/i.exec(clauses)?.[1]
 
-  let filling: Column['filling'] = 'none'
+  let filling: ShapeColumn['filling'] = 'none'
   if (/\bDEFAULT\b(?! +NULL)/i.test(clauses)) filling = 'default'
   if (/\bAUTO_?INCREMENT\b/i.test(clauses)) filling = 'serial'
   if (expression !== undefined) filling = 'generated'

@@ -1,14 +1,16 @@
 // What the changes of a table have not tested. Each phrase completes "Not tested:".
-import { hasArrived, type Operation, type Row } from './change-log.ts'
+import { hasArrived, type RowOperation, type LoggedRow } from './change-log.ts'
 import { SAMPLES } from './check-solver.ts'
-import { findReceiver, type Destination, type Field, type Flow } from './table-flow.ts'
+import { findReceiver, type TableDestination, type FlowField, type Flow } from './table-flow.ts'
 import type { Limits } from './table-sources.ts'
 
 /** Fewer changes may all have been in flight at the end of the run. */
 const MIN_CHANGES = 10
 const OPERATIONS = ['insert', 'update', 'delete'] as const
 
-export function countOperations(rows: readonly Row[]): Readonly<Record<Operation, number>> {
+export function countOperations(
+  rows: readonly LoggedRow[],
+): Readonly<Record<RowOperation, number>> {
   const counts = { insert: 0, update: 0, delete: 0 }
   for (const change of rows.flatMap(({ changes }) => changes).filter(hasArrived))
     counts[change.operation] += 1
@@ -16,7 +18,7 @@ export function countOperations(rows: readonly Row[]): Readonly<Record<Operation
 }
 
 /** The operations that the flow should carry, and of which none has been written. */
-export function listPending({ limits }: Flow, rows: readonly Row[]): readonly Operation[] {
+export function listPending({ limits }: Flow, rows: readonly LoggedRow[]): readonly RowOperation[] {
   const written = new Set(rows.flatMap(({ changes }) => changes.map(({ operation }) => operation)))
   return OPERATIONS.filter(
     (each) => !written.has(each) && (each === 'insert' || limits[each] === undefined),
@@ -59,7 +61,7 @@ export function listRejected(flow: Flow, ofSource: Limits): readonly string[] {
 }
 
 /** A dead letter counts as delivered, so a sink that rejects a whole table or operation loses nothing. */
-export function listDeadLettered(flow: Flow, rows: readonly Row[]): readonly string[] {
+export function listDeadLettered(flow: Flow, rows: readonly LoggedRow[]): readonly string[] {
   const byOperation = Map.groupBy(
     rows.flatMap(({ changes }) => changes),
     ({ operation }) => operation,
@@ -70,18 +72,18 @@ export function listDeadLettered(flow: Flow, rows: readonly Row[]): readonly str
     .map(([operation]) => `every ${operation} of ${flow.name} went to the dead letter queue`)
 }
 
-function writesDeadLetters({ table }: Destination): boolean {
+function writesDeadLetters({ table }: TableDestination): boolean {
   return Boolean(table.sink.settings['errors.deadletterqueue.topic.name'])
 }
 
-function getsUnwantedTombstones({ table: { sink }, trace }: Destination): boolean {
+function getsUnwantedTombstones({ table: { sink }, trace }: TableDestination): boolean {
   return !sink.isDebezium && sink.limits.delete !== undefined && trace.deletes.tombstones > 0
 }
 
 /** The fields of each unique key of a sink's table that includes neither the row's key nor the sink's. */
 function findOtherKeys(
   { fields, identity }: Flow,
-  destination: Destination,
+  destination: TableDestination,
 ): readonly (readonly string[])[] {
   const {
     table: { copy, sink },
@@ -106,15 +108,15 @@ export function listUntested(flow: Flow): readonly string[] {
   if (obstacle !== null) return [`updates, deletes and the values of ${name}, because ${obstacle}`]
 
   const about = (
-    isAffected: (field: Field) => boolean,
+    isAffected: (field: FlowField) => boolean,
     phrase: (names: string) => string,
   ): string | false => {
     const names = fields.filter(isAffected).map((field) => field.name)
     return names.length > 0 && phrase(`${names.join(', ')} in ${name}`)
   }
-  const isStored = (field: Field): boolean =>
+  const isStored = (field: FlowField): boolean =>
     [flow, ...destinations].every(({ trace }) => trace.fields.has(field.name))
-  const isNarrowed = ({ name: field, column, type }: Field): boolean =>
+  const isNarrowed = ({ name: field, column, type }: FlowField): boolean =>
     type.limit < column.limit ||
     type.scale < column.scale ||
     type.kind !== column.kind ||

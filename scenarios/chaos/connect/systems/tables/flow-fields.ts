@@ -8,23 +8,23 @@ import {
   findReceiver,
   isNumeric,
   mapFields,
-  type Destination,
-  type Field,
+  type TableDestination,
+  type FlowField,
   type Flow,
-  type Route,
+  type TableRoute,
 } from './table-flow.ts'
-import { isSameTable, MAX_INT32, type Column, type ValueType } from './table-shape.ts'
+import { isSameTable, MAX_INT32, type ShapeColumn, type ValueType } from './table-shape.ts'
 
 export interface FillOptions {
   readonly hasSource: boolean
   /** Whether a setting names a time zone, which shifts dates and times on purpose. */
   readonly shiftsTimes: boolean
   /** All routes of the run. A key must also fit the columns that reference it. */
-  readonly routes: readonly Route[]
+  readonly routes: readonly TableRoute[]
 }
 
 export async function fillRoute(
-  route: Route,
+  route: TableRoute,
   options: FillOptions,
 ): Promise<Pick<Flow, 'fields' | 'identity' | 'obstacle'>> {
   const { origin, destinations, trace } = route
@@ -61,7 +61,7 @@ export async function fillRoute(
 /** Whether the outputs of a flow can be matched with its changes. */
 export function isRecognizable({ obstacle, fields, trace, destinations }: Flow): boolean {
   const traces = [trace, ...destinations.map((each) => each.trace)]
-  const hasId = ({ name, type, generate }: Field): boolean =>
+  const hasId = ({ name, type, generate }: FlowField): boolean =>
     type.kind !== 'decimal' &&
     traces.every((each) => each.fields.has(name)) &&
     SAMPLES.every((step) => generate(step)?.includes(`${step.id}`))
@@ -78,7 +78,7 @@ export function linkFlow(flow: Flow, earlier: readonly Flow[], hasSource: boolea
     if (own.length < key.columns.length) continue
 
     const parent = [...earlier, flow].find((each) => isSameTable(each.origin.shape.id, key.parent))
-    const isTaken = ({ name, isCursor }: Field): boolean =>
+    const isTaken = ({ name, isCursor }: FlowField): boolean =>
       isCursor || links.some((link) => link.key.columns.includes(name))
     const isLinked =
       parent?.obstacle === null &&
@@ -95,7 +95,7 @@ export function linkFlow(flow: Flow, earlier: readonly Flow[], hasSource: boolea
   for (const destination of flow.destinations) linkDestination(flow, destination)
 }
 
-function linkDestination({ fields, links }: Flow, destination: Destination): void {
+function linkDestination({ fields, links }: Flow, destination: TableDestination): void {
   const { copy, sink } = destination.table
   if (copy === null) return
 
@@ -123,7 +123,7 @@ function linkDestination({ fields, links }: Flow, destination: Destination): voi
   }
 }
 
-function presetsOf({ origin, trace, destinations, presets }: Route): Route['presets'] {
+function presetsOf({ origin, trace, destinations, presets }: TableRoute): TableRoute['presets'] {
   const conversions = new Map(
     [trace, ...destinations.map((each) => each.trace)].flatMap((each) => [...each.conversions]),
   )
@@ -135,7 +135,11 @@ function presetsOf({ origin, trace, destinations, presets }: Route): Route['pres
   return new Map([...converted, ...presets])
 }
 
-function fieldOf(column: Column, route: Route, { shiftsTimes, routes }: FillOptions): Field {
+function fieldOf(
+  column: ShapeColumn,
+  route: TableRoute,
+  { shiftsTimes, routes }: FillOptions,
+): FlowField {
   const { name } = column
   const { origin, trace, destinations, cursor, key } = route
   const traces = [trace, ...destinations.map((each) => each.trace)]
@@ -182,9 +186,9 @@ function fieldOf(column: Column, route: Route, { shiftsTimes, routes }: FillOpti
 
 function findReferences(
   name: string,
-  { origin: { shape } }: Route,
-  routes: readonly Route[],
-): readonly Column[] {
+  { origin: { shape } }: TableRoute,
+  routes: readonly TableRoute[],
+): readonly ShapeColumn[] {
   return routes.flatMap(({ origin, destinations }) =>
     origin.shape.foreignKeys
       .filter(({ parent }) => isSameTable(parent, shape.id))
@@ -197,7 +201,7 @@ function findReferences(
   )
 }
 
-function isKeyIn(destination: Destination, name: string): boolean {
+function isKeyIn(destination: TableDestination, name: string): boolean {
   const { sink, copy } = destination.table
   const receiver = findReceiver(destination, name)?.name ?? ''
   return (
@@ -207,7 +211,7 @@ function isKeyIn(destination: Destination, name: string): boolean {
 }
 
 /** A large number could overflow a generated column. */
-function isOperand({ name, type }: Field, { origin }: Route): boolean {
+function isOperand({ name, type }: FlowField, { origin }: TableRoute): boolean {
   return (
     isNumeric(type) && origin.shape.columns.some(({ expression }) => expression?.includes(name))
   )
@@ -232,7 +236,7 @@ function narrow(type: ValueType, receiver: ValueType): ValueType {
 }
 
 /** Without a usable key, one column that can hold an ID identifies a row, or else all of them do. */
-function chooseIdentity({ key }: Route, fields: readonly Field[]): readonly string[] {
+function chooseIdentity({ key }: TableRoute, fields: readonly FlowField[]): readonly string[] {
   const compared = fields.filter(({ isCompared }) => isCompared)
   if (key.length > 0)
     return key.every((name) => compared.some((each) => each.name === name)) ? key : []

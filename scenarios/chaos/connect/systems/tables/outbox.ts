@@ -3,7 +3,7 @@ import { findColumn } from '../../../../../connectors/jdbc/index.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { type Settings } from '../settings.ts'
 import { TEXT, type ColumnTypes } from './stand-in-table.ts'
-import { isNumeric, type Field } from './table-flow.ts'
+import { isNumeric, type FlowField } from './table-flow.ts'
 import type { TableShape } from './table-shape.ts'
 import { pairsOf, route } from './transform-trace.ts'
 import { jsonOf, type Generator } from './value-generators.ts'
@@ -51,8 +51,8 @@ export class Outbox {
   /** `row` has the fields of a sink's table, which the payload then has too, and `key` its key. */
   presetsFor(
     shape: TableShape,
-    row: readonly Field[],
-    key?: Field,
+    row: readonly FlowField[],
+    key?: FlowField,
   ): ReadonlyMap<string, Generator> {
     const payloadColumn = this.#field('payload', 'payload')
     const isBinary = findColumn(shape.columns, payloadColumn)?.kind === 'bytes'
@@ -91,7 +91,7 @@ export class Outbox {
   }
 }
 
-function toJson({ type }: Field, value: string | null): string {
+function toJson({ type }: FlowField, value: string | null): string {
   if (value !== null && type.kind === 'boolean') return String(value === '1')
   return value !== null && isNumeric(type) ? value : JSON.stringify(value)
 }

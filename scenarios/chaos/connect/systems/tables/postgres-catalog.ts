@@ -2,7 +2,7 @@
 import type { TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { findMentioned, splitSql, tokenizeGroups } from './sql-expressions.ts'
-import { parseType, type Check, type Column, type TableShape } from './table-shape.ts'
+import { parseType, type Check, type ShapeColumn, type TableShape } from './table-shape.ts'
 
 /** Stands for the sequence of a copy. No identifier or literal can contain this character. */
 export const OWN_SEQUENCE = '\0'
@@ -154,11 +154,15 @@ export async function readPostgresTable(
   }
 }
 
-function columnOf(attribute: Attribute, database: ScratchDatabase): Column {
+function columnOf(attribute: Attribute, database: ScratchDatabase): ShapeColumn {
   const { name, type, base, collation, required, identity, generated, expression } = attribute
   const valueType = parseType(base, 'postgres', attribute.members)
   const start = `${database.dialect.quote(name)} ${attribute.guarded ? base : type}${collation === null ? '' : ` COLLATE ${collation}`}`
-  const column = (filling: Column['filling'], clause: string, isRequired = required): Column => ({
+  const column = (
+    filling: ShapeColumn['filling'],
+    clause: string,
+    isRequired = required,
+  ): ShapeColumn => ({
     ...valueType,
     name,
     filling,

@@ -11,15 +11,15 @@ import { Outbox } from './outbox.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import { createStandIn, defaultColumns, portableTypeOf, TIMESTAMP } from './stand-in-table.ts'
 import { readTable, TableCopy } from './table-copy.ts'
-import type { Destination, Route, SinkTable } from './table-flow.ts'
-import type { Column, TableShape } from './table-shape.ts'
+import type { TableDestination, TableRoute, SinkTable } from './table-flow.ts'
+import type { ShapeColumn, TableShape } from './table-shape.ts'
 import type { TableSink } from './table-sink.ts'
-import type { Cursor, TableSource } from './table-sources.ts'
-import { startTrace, traceTransforms, undoRenames, type Trace } from './transform-trace.ts'
+import type { PollingCursor, TableSource } from './table-sources.ts'
+import { startTrace, traceTransforms, undoRenames, type TransformTrace } from './transform-trace.ts'
 import type { Generator } from './value-generators.ts'
 
 const MAX_TABLES = 12
-const NO_CURSOR: Cursor = { incrementing: null, timestamps: [] }
+const NO_CURSOR: PollingCursor = { incrementing: null, timestamps: [] }
 
 export interface PlannerOptions {
   readonly sinks: readonly TableSink[]
@@ -45,7 +45,7 @@ export class RoutePlanner {
     this.#options = options
   }
 
-  async routeSource(source: TableSource): Promise<readonly Route[]> {
+  async routeSource(source: TableSource): Promise<readonly TableRoute[]> {
     const { sinks, otherSinks } = this.#options
     const tables = await this.#readSource(source)
     const shapes = tables.length > 0 ? tables : [await this.#standInFor(source)]
@@ -66,7 +66,7 @@ export class RoutePlanner {
       else this.untested.push(`whether ${name} subscribes to the source's topics`)
     }
 
-    const routes: Route[] = []
+    const routes: TableRoute[] = []
     for (const [at, shape] of shapes.entries()) {
       const readers = sinks.filter(({ settings }) =>
         isStray(settings) ? at === 0 : subscribes(settings, traces[at]?.topic ?? ''),
@@ -77,7 +77,7 @@ export class RoutePlanner {
   }
 
   /** A source of default rows, for checks that expect those. */
-  async routeDefaultRows(source: TableSource, reason: string): Promise<Route> {
+  async routeDefaultRows(source: TableSource, reason: string): Promise<TableRoute> {
     const shape = this.#createStandIn(source, defaultColumns(this.#options.fields))
     const route = await this.#sourceRoute(source, shape, [], true)
 
@@ -86,8 +86,10 @@ export class RoutePlanner {
   }
 
   /** One route for each table that the sinks write. `validatorOf` returns the place for its origin. */
-  async routeSinks(validatorOf: (sink: TableSink) => ScratchDatabase): Promise<readonly Route[]> {
-    const routes: Route[] = []
+  async routeSinks(
+    validatorOf: (sink: TableSink) => ScratchDatabase,
+  ): Promise<readonly TableRoute[]> {
+    const routes: TableRoute[] = []
 
     for (const sink of this.#options.sinks) {
       for (const topic of this.#limit(await this.#topicsOf(sink), String, MAX_TABLES)) {
@@ -209,7 +211,7 @@ export class RoutePlanner {
     )
   }
 
-  #traceSource(source: TableSource, shape: TableShape): Trace {
+  #traceSource(source: TableSource, shape: TableShape): TransformTrace {
     return traceTransforms(
       source.settings,
       source.describe(shape).trace,
@@ -222,12 +224,12 @@ export class RoutePlanner {
     shape: TableShape,
     readers: readonly TableSink[],
     isStandIn: boolean,
-  ): Promise<Route> {
+  ): Promise<TableRoute> {
     const { worker, otherSinks } = this.#options
     const trace = this.#traceSource(source, shape)
     const key = shape.key.length > 0 ? shape.key : trace.keyed
 
-    const destinations: Destination[] = []
+    const destinations: TableDestination[] = []
     for (const sink of readers) {
       const [topic = ''] = subscribes(sink.settings, trace.topic)
         ? [trace.topic]
@@ -268,7 +270,7 @@ export class RoutePlanner {
   async #fillOutbox(
     source: TableSource,
     shape: TableShape,
-    to?: Destination,
+    to?: TableDestination,
   ): Promise<ReadonlyMap<string, Generator>> {
     const outbox = this.#outboxOf(source)
     if (to === undefined) return outbox?.presetsFor(shape, []) ?? new Map()
@@ -292,7 +294,7 @@ export class RoutePlanner {
     )
   }
 
-  #sinkRoute(table: SinkTable, topic: string, validator: ScratchDatabase): Route {
+  #sinkRoute(table: SinkTable, topic: string, validator: ScratchDatabase): TableRoute {
     const { sink, copy, name, id } = table
     const shape = copy?.shape ?? createStandIn(validator, id, defaultColumns(this.#options.fields))
     const isEnvelope = transformsOf(sink.settings).some(
@@ -313,7 +315,7 @@ export class RoutePlanner {
     const listed = splitList(
       sink.settings['fields.whitelist'] ?? sink.settings['field.include.list'],
     )
-    const isLeftOut = (column: Column): boolean => {
+    const isLeftOut = (column: ShapeColumn): boolean => {
       if ((hasKey && key.includes(column.name)) || listed.includes(column.name)) return false
       if (column.kind === 'other') return !column.isRequired || column.filling !== 'none'
       return column.filling === 'default'

@@ -1,7 +1,7 @@
 // The table that a run uses if it cannot copy the user's.
 import type { TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
-import { parseType, type Column, type TableShape } from './table-shape.ts'
+import { parseType, type ShapeColumn, type TableShape } from './table-shape.ts'
 
 /** The portable SQL type of each column. */
 export type ColumnTypes = ReadonlyMap<string, string>
@@ -15,7 +15,7 @@ export function defaultColumns(fields: readonly string[]): ColumnTypes {
 }
 
 /** A type that every database has, for the values of this column. */
-export function portableTypeOf({ kind, scale }: Column): string {
+export function portableTypeOf({ kind, scale }: ShapeColumn): string {
   if (kind === 'decimal') return `DECIMAL(30, ${scale})`
   if (kind === 'integer') return 'BIGINT'
   if (kind === 'float') return 'DOUBLE PRECISION'
@@ -28,7 +28,7 @@ export function createStandIn(
   types: ColumnTypes,
   key: readonly string[] = [...types.keys()].slice(0, 1),
 ): TableShape {
-  const columns = [...types].map(([name, type]): Column => {
+  const columns = [...types].map(([name, type]): ShapeColumn => {
     const sqlType = type === TIMESTAMP && database.kind === 'mysql' ? 'DATETIME(6)' : type
     return {
       ...parseType(sqlType, database.kind),

@@ -4,7 +4,7 @@ import { present } from '../../../../../src/base/assert.ts'
 import { readMysqlTable, readSqliteTable } from './declared-tables.ts'
 import { OWN_SEQUENCE, readPostgresTable } from './postgres-catalog.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
-import type { Check, Column, ForeignKey, TableShape } from './table-shape.ts'
+import type { Check, ShapeColumn, ForeignKey, TableShape } from './table-shape.ts'
 
 const READERS = { postgres: readPostgresTable, mysql: readMysqlTable, sqlite: readSqliteTable }
 
@@ -28,7 +28,7 @@ export class TableCopy {
    */
   readonly parents = new Map<ForeignKey, TableCopy | 'keys'>()
   /** Columns that have only this type and no constraint, as when a trigger may fill them. */
-  readonly relaxed = new Map<Column, string>()
+  readonly relaxed = new Map<ShapeColumn, string>()
   readonly #parentRows = new Set<string>()
 
   constructor(database: ScratchDatabase, shape: TableShape, id: TableId) {
@@ -160,7 +160,7 @@ export class TableCopy {
   }
 
   /** MySQL requires the same collation on both sides of a foreign key. */
-  #plainColumn({ name, sqlType, definition }: Column): string {
+  #plainColumn({ name, sqlType, definition }: ShapeColumn): string {
     const start = `${this.database.dialect.quote(name)} ${sqlType}`
     const collation = /^(?: CHARACTER SET \w+)?(?: COLLATE \w+)?/.exec(
       definition.slice(start.length),
@@ -176,7 +176,7 @@ export class TableCopy {
     return this.database.nameOf({ ...this.id, name: this.id.name + suffix })
   }
 
-  #column(name: string): Column {
+  #column(name: string): ShapeColumn {
     return present(findColumn(this.shape.columns, name), `the column ${name}`)
   }
 

@@ -1,10 +1,10 @@
 // The way of one table's rows through a pipeline, and the fields that the runner fills.
 import { findColumn, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { TableCopy, Values } from './table-copy.ts'
-import type { Column, ForeignKey, ValueType } from './table-shape.ts'
+import type { ShapeColumn, ForeignKey, ValueType } from './table-shape.ts'
 import type { TableSink } from './table-sink.ts'
-import type { Cursor, Limits } from './table-sources.ts'
-import type { Trace } from './transform-trace.ts'
+import type { PollingCursor, Limits } from './table-sources.ts'
+import type { TransformTrace } from './transform-trace.ts'
 import type { Generator } from './value-generators.ts'
 
 /** The scratch table to which a sink writes. Several flows may share it. */
@@ -17,32 +17,32 @@ export interface SinkTable {
   readonly copy: TableCopy | null
 }
 
-export interface Destination {
+export interface TableDestination {
   readonly table: SinkTable
   /** The topic that the sink's first transform sees. */
   readonly topic: string
-  readonly trace: Trace
+  readonly trace: TransformTrace
 }
 
-export interface Route {
+export interface TableRoute {
   /** The name of the user's table. */
   readonly name: string
   /** The runner writes each change here first. Without a source, it only validates the change. */
   readonly origin: TableCopy
   /** The records in Kafka, with the topic that they would have in production. */
-  readonly trace: Trace
+  readonly trace: TransformTrace
   /** The columns that identify a row, if the table or the settings name them. */
   readonly key: readonly string[]
-  readonly cursor: Cursor
+  readonly cursor: PollingCursor
   readonly limits: Limits
-  readonly destinations: readonly Destination[]
+  readonly destinations: readonly TableDestination[]
   /** Generators that the settings require, by column. */
   readonly presets: ReadonlyMap<string, Generator>
 }
 
-export interface Field {
+export interface FlowField {
   readonly name: string
-  readonly column: Column
+  readonly column: ShapeColumn
   /** Fits the column in every table. */
   readonly type: ValueType
   /** Whether each row needs its own value. An update never changes it. */
@@ -55,18 +55,18 @@ export interface Field {
 }
 
 /** A foreign key to the table of another flow, or of the same one. */
-export interface Link {
+export interface ForeignKeyLink {
   readonly key: ForeignKey
   readonly parent: Flow
 }
 
-export interface Flow extends Route {
+export interface Flow extends TableRoute {
   /** The topic in the run's cluster, and the header that marks the flow's records. */
   readonly topic: string
   readonly header: string
-  readonly fields: readonly Field[]
-  readonly identity: readonly Field[]
-  readonly links: Link[]
+  readonly fields: readonly FlowField[]
+  readonly identity: readonly FlowField[]
+  readonly links: ForeignKeyLink[]
   /** Why an output is recognized only by the ID in it, so that only inserts can be tested. */
   readonly obstacle: string | null
 }
@@ -85,7 +85,10 @@ export function findName(names: readonly string[], name: string): string | undef
 }
 
 /** The column of a sink's table that receives this column of the origin. */
-export function findReceiver({ table, trace }: Destination, name: string): Column | undefined {
+export function findReceiver(
+  { table, trace }: TableDestination,
+  name: string,
+): ShapeColumn | undefined {
   const columns = table.copy?.shape.columns ?? []
   const field = trace.isOutbox ? undefined : trace.fields.get(name)
   const stored =
@@ -100,9 +103,9 @@ export function findReceiver({ table, trace }: Destination, name: string): Colum
 
 /** The fields that a sink stores as they were generated, by the name of the sink's column. */
 export function mapFields(
-  destination: Destination,
-  fields: readonly Field[],
-): ReadonlyMap<string, Field> {
+  destination: TableDestination,
+  fields: readonly FlowField[],
+): ReadonlyMap<string, FlowField> {
   const isText = ({ kind }: ValueType): boolean => ['text', 'uuid', 'json'].includes(kind)
 
   return new Map(
@@ -116,7 +119,7 @@ export function mapFields(
   )
 }
 
-export function mapValues(mapped: ReadonlyMap<string, Field>, values: Values): Values {
+export function mapValues(mapped: ReadonlyMap<string, FlowField>, values: Values): Values {
   return new Map([...mapped].map(([column, { name }]) => [column, values.get(name) ?? null]))
 }
 

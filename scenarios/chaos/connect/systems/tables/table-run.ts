@@ -7,7 +7,7 @@ import type { Tracker } from '../../../verdict/target.ts'
 import type { ApplicationOptions } from '../../../app/application.ts'
 import { isActive } from '../../../history/fault-record.ts'
 import type { Changes, Settings } from '../settings.ts'
-import { ChangeLog, describeRow, type Change } from './change-log.ts'
+import { ChangeLog, describeRow, type LoggedChange } from './change-log.ts'
 import type { ChangeEncoder } from './change-records.ts'
 import { ChangeWriter, mutableFieldsOf } from './change-writer.ts'
 import {
@@ -23,7 +23,7 @@ import { routeSink, routeSource } from './flow-routing.ts'
 import { RoutePlanner } from './route-planner.ts'
 import { ScratchDatabase, type Cells } from './scratch-database.ts'
 import type { TableCopy } from './table-copy.ts'
-import type { Flow, Route, SinkTable } from './table-flow.ts'
+import type { Flow, TableRoute, SinkTable } from './table-flow.ts'
 import { isSameTable } from './table-shape.ts'
 import { TableSink } from './table-sink.ts'
 import type { Limits, TableSource } from './table-sources.ts'
@@ -128,7 +128,7 @@ export class TableRun {
   }
 
   /** Ends the run if no table accepts a row. */
-  write(id: string): Promise<Change> {
+  write(id: string): Promise<LoggedChange> {
     return this.#writer.write(id).catch((error: unknown) => {
       this.#options.clock.abort(error)
       throw error
@@ -189,7 +189,7 @@ export class TableRun {
   }
 
   /** For a report about this ID. */
-  describe(id: string): { readonly change: Change; readonly text: string } | undefined {
+  describe(id: string): { readonly change: LoggedChange; readonly text: string } | undefined {
     const change = this.#log.changes.get(id)
     return (
       change && {
@@ -241,7 +241,7 @@ export class TableRun {
     await Promise.all(this.#databases.map((database) => database.close()))
   }
 
-  async #findRoutes(): Promise<readonly Route[]> {
+  async #findRoutes(): Promise<readonly TableRoute[]> {
     const { unshaped } = this.#pipeline
     const planner = this.#planner
     const source = this.#source
@@ -269,7 +269,7 @@ export class TableRun {
     return planner.routeSinks(({ database }) => (database.kind === 'sqlite' ? memory : database))
   }
 
-  async #addFlow(route: Route, routes: readonly Route[]): Promise<void> {
+  async #addFlow(route: TableRoute, routes: readonly TableRoute[]): Promise<void> {
     const { topic, connectors } = this.#pipeline
     const hasSource = this.#source !== undefined
     const number = this.#flows.length + 1
@@ -374,9 +374,9 @@ function limitsOf(flow: Flow, ofSource: Limits): Limits {
 }
 
 /** In a cycle of foreign keys, one table comes before its parent. */
-function parentsFirst(routes: readonly Route[]): readonly Route[] {
-  const visited = new Set<Route>()
-  const visit = (route: Route): readonly Route[] => {
+function parentsFirst(routes: readonly TableRoute[]): readonly TableRoute[] {
+  const visited = new Set<TableRoute>()
+  const visit = (route: TableRoute): readonly TableRoute[] => {
     if (visited.has(route)) return []
 
     visited.add(route)

@@ -28,7 +28,7 @@ export interface ValueType {
   readonly members: readonly string[]
 }
 
-export interface Column extends ValueType {
+export interface ShapeColumn extends ValueType {
   readonly name: string
   readonly sqlType: string
   /** Its part of CREATE TABLE, without CHECK and REFERENCES. */
@@ -56,7 +56,7 @@ export interface ForeignKey {
 
 export interface TableShape {
   readonly id: TableId
-  readonly columns: readonly Column[]
+  readonly columns: readonly ShapeColumn[]
   readonly key: readonly string[]
   /** The columns of each unique or exclusion constraint, including the primary key. */
   readonly uniqueKeys: readonly (readonly string[])[]

@@ -10,7 +10,12 @@ import type { ScratchDatabase } from './scratch-database.ts'
 import { readTable } from './table-copy.ts'
 import type { TableShape } from './table-shape.ts'
 import type { Limits } from './table-sources.ts'
-import { convertFields, selectFields, traceTransforms, type Trace } from './transform-trace.ts'
+import {
+  convertFields,
+  selectFields,
+  traceTransforms,
+  type TransformTrace,
+} from './transform-trace.ts'
 
 const COORDINATES = ['__connect_topic', '__connect_partition', '__connect_offset']
 
@@ -52,7 +57,7 @@ export class TableSink {
   }
 
   /** Applies the transforms and the lists of fields. `key` has the columns of the record's key. */
-  trace(start: Trace, key: readonly string[] = []): Trace {
+  trace(start: TransformTrace, key: readonly string[] = []): TransformTrace {
     const { settings, keyMode, keyFields } = this
     const unit = settings['timestamp.precision.mode']?.toLowerCase() ?? 'microseconds'
     const times = splitList(settings['timestamp.fields.list'])

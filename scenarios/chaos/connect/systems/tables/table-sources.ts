@@ -13,13 +13,13 @@ import { type Changes, type Settings } from '../settings.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
 import type { TableCopy } from './table-copy.ts'
 import type { TableShape } from './table-shape.ts'
-import { escapePattern, pairsOf, startTrace, type Trace } from './transform-trace.ts'
+import { escapePattern, pairsOf, startTrace, type TransformTrace } from './transform-trace.ts'
 
 const COLUMN_LISTS =
   /^column\.(?:(?:in|ex)clude\.list|propagate\.source\.type|(?:mask|truncate)\..*)$/
 
 /** The columns by which a polling source finds changes. */
-export interface Cursor {
+export interface PollingCursor {
   /** An empty name means the auto-increment column. */
   readonly incrementing: string | null
   readonly timestamps: readonly string[]
@@ -33,7 +33,7 @@ export interface Limits {
 
 export interface SourceTable {
   readonly copy: TableCopy
-  readonly cursor: Cursor
+  readonly cursor: PollingCursor
 }
 
 export interface TableSource {
@@ -43,9 +43,9 @@ export interface TableSource {
   readonly standIn: { readonly id: TableId; readonly reason: string }
   listTables(): Promise<readonly TableId[]>
   /** `table` is null for a stand-in. */
-  cursorOf(table: TableId | null): Cursor
+  cursorOf(table: TableId | null): PollingCursor
   topicOf(table: TableId): string
-  describe(shape: TableShape): { readonly trace: Trace; readonly limits: Limits }
+  describe(shape: TableShape): { readonly trace: TransformTrace; readonly limits: Limits }
   /** Called when the copies exist. A doubt is a reason why the real tables would not work. */
   capture(tables: readonly SourceTable[]): Promise<{ changes: Changes; doubts: readonly string[] }>
 }
@@ -74,7 +74,7 @@ export class PollingSource implements TableSource {
     return this.#hasQuery ? [] : selectTables(listed, this.#values, database.dialect)
   }
 
-  cursorOf(table: TableId | null): Cursor {
+  cursorOf(table: TableId | null): PollingCursor {
     const { ids, times } = offsetNamesOf(table, this.#values)
     if (table !== null) return { incrementing: ids[0] ?? null, timestamps: times }
 
@@ -161,7 +161,7 @@ export class DebeziumSource implements TableSource {
     )
   }
 
-  cursorOf(): Cursor {
+  cursorOf(): PollingCursor {
     return { incrementing: null, timestamps: [] }
   }
 

@@ -20,7 +20,7 @@ export type Conversion =
     }
 
 /** The records of one table at one point of the pipeline. */
-export interface Trace {
+export interface TransformTrace {
   readonly topic: string
   /** The name of each column's field. A column that is not published has none. */
   readonly fields: ReadonlyMap<string, string>
@@ -44,7 +44,7 @@ export interface Trace {
   readonly obstacle: string | null
 }
 
-export function startTrace(topic: string, columns: readonly string[] = []): Trace {
+export function startTrace(topic: string, columns: readonly string[] = []): TransformTrace {
   return {
     topic,
     fields: new Map(columns.map((name) => [name, name])),
@@ -63,10 +63,10 @@ export function startTrace(topic: string, columns: readonly string[] = []): Trac
 /** `outboxTopic` is where an EventRouter sends the generated rows. */
 export function traceTransforms(
   settings: Settings,
-  start: Trace,
+  start: TransformTrace,
   outboxTopic = start.topic,
-): Trace {
-  const step = (trace: Trace, transform: Transform): Trace => {
+): TransformTrace {
+  const step = (trace: TransformTrace, transform: Transform): TransformTrace => {
     const scope = scopeOf(settings, transform, trace.topic)
     if (scope === 'tombstones' && transform.type === 'Filter') {
       return { ...trace, deletes: { ...trace.deletes, tombstones: 0 } }
@@ -117,7 +117,7 @@ function scopeOf(
   return matches === isTrue(negate) ? 'none' : 'rows'
 }
 
-function applyTransform(trace: Trace, transform: Transform): Trace {
+function applyTransform(trace: TransformTrace, transform: Transform): TransformTrace {
   const { type, values } = transform
   if (NEUTRAL.test(type)) return trace
 
@@ -145,7 +145,7 @@ function applyTransform(trace: Trace, transform: Transform): Trace {
   }
 }
 
-function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
+function changeRow(trace: TransformTrace, { type, values }: Transform): TransformTrace | null {
   const named = splitList(values['fields'] ?? values['field'])
   const columns = columnsOf(trace, named)
 
@@ -188,10 +188,10 @@ function changeRow(trace: Trace, { type, values }: Transform): Trace | null {
 }
 
 export function convertFields(
-  trace: Trace,
+  trace: TransformTrace,
   fields: readonly string[],
   conversion: Conversion,
-): Trace {
+): TransformTrace {
   const columns = columnsOf(trace, fields)
   return {
     ...trace,
@@ -203,22 +203,22 @@ export function convertFields(
   }
 }
 
-function columnsOf(trace: Trace, fields: readonly string[]): readonly string[] {
+function columnsOf(trace: TransformTrace, fields: readonly string[]): readonly string[] {
   return [...trace.fields].flatMap(([column, field]) => (fields.includes(field) ? column : []))
 }
 
 /** An empty `included` selects every field. */
 export function selectFields(
-  trace: Trace,
+  trace: TransformTrace,
   included: readonly string[],
   excluded: readonly string[],
-): Trace {
+): TransformTrace {
   const isKept = (field: string): boolean =>
     !excluded.includes(field) && (included.length === 0 || included.includes(field))
   return { ...trace, fields: new Map([...trace.fields].filter(([, field]) => isKept(field))) }
 }
 
-function unwrap(trace: Trace, settings: Settings): Trace {
+function unwrap(trace: TransformTrace, settings: Settings): TransformTrace {
   const values = extractStateSettings.read(settings)
   const { deletes, keepsTombstones } = deleteHandlingOf(values)
   const tombstones = keepsTombstones ? trace.deletes.tombstones : 0
@@ -237,7 +237,7 @@ function unwrap(trace: Trace, settings: Settings): Trace {
   }
 }
 
-function blocked(trace: Trace, { alias }: Transform): Trace {
+function blocked(trace: TransformTrace, { alias }: Transform): TransformTrace {
   const obstacle = `the runner cannot follow a row through the transform "${alias}"`
   return { ...trace, obstacle: trace.obstacle ?? obstacle }
 }

@@ -21,7 +21,7 @@ const OTHER_VALUES = [
   '',
 ]
 
-export interface Step {
+export interface GeneratorStep {
   /** The ID of the change. */
   readonly id: number
   /** A small number that grows with every attempt. */
@@ -29,7 +29,7 @@ export interface Step {
 }
 
 /** Bytes are hexadecimal, a boolean is 0 or 1, and times are in UTC. */
-export type Generator = (step: Step) => string | null
+export type Generator = (step: GeneratorStep) => string | null
 
 /** The best come first. `checks` has the tokens of the expressions that mention the column. */
 export function proposeGenerators(
@@ -76,7 +76,7 @@ export function proposeGenerators(
   }
 }
 
-export function jsonOf({ id }: Step): string {
+export function jsonOf({ id }: GeneratorStep): string {
   return `{"id":${id},"note":"${noteOf(`${id}`)}"}`
 }
 
@@ -84,7 +84,7 @@ export function timestampText(epochMs: number): string {
   return new Date(epochMs).toISOString().slice(0, -1).replace('T', ' ').replace('.000', '')
 }
 
-function uuidOf({ id }: Step): string {
+function uuidOf({ id }: GeneratorStep): string {
   return `cafe0000-0000-4000-a000-${fit(`${id}`, 12, 'a')}`
 }
 
@@ -117,7 +117,7 @@ function numberGenerators(
   const high = isUnique ? limit : 90
 
   return [
-    ...(isUnique && holdsId ? [({ id }: Step) => id.toFixed(digits)] : []),
+    ...(isUnique && holdsId ? [({ id }: GeneratorStep) => id.toFixed(digits)] : []),
     between(first, high),
     ...fitting.flatMap((low, at) => {
       const next = fitting[at + 1] ?? low + high
@@ -135,12 +135,12 @@ function textGenerators(
   numbers: readonly number[],
 ): readonly Generator[] {
   const ofLength = (length: number): readonly Generator[] => {
-    const letters = ({ count }: Step): string => {
+    const letters = ({ count }: GeneratorStep): string => {
       const text = count.toString(26).replaceAll(/\d/g, (digit) => 'qrstuvwxyz'.charAt(+digit))
       return fit(text, length, 'q')
     }
     return [
-      ...(length >= 10 ? [({ id }: Step) => fit(`${id}`, length, 'x')] : []),
+      ...(length >= 10 ? [({ id }: GeneratorStep) => fit(`${id}`, length, 'x')] : []),
       (step) => letters(step).toUpperCase(),
       letters,
       ({ count }) => fit(`${count}`, length, '0'),

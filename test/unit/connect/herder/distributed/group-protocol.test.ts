@@ -6,7 +6,7 @@ import {
   decodeMetadata,
   encodeAssignment,
   encodeMetadata,
-  type Assignment,
+  type WorkerAssignment,
 } from '../../../../../connect/herder/distributed/group-protocol.ts'
 import { NO_WORK } from '../../../../../connect/herder/distributed/work.ts'
 
@@ -14,7 +14,7 @@ const { codec } = JSON.parse(
   readFileSync(new URL('../../../../vectors/connect-group.json', import.meta.url), 'utf8'),
 ) as { readonly codec: Readonly<Record<string, string>> }
 
-const full: Assignment = {
+const full: WorkerAssignment = {
   error: 0,
   leader: 'leader-1',
   leaderUrl: 'http://h:8083/',
@@ -30,8 +30,8 @@ const full: Assignment = {
   revoked: { connectors: ['c'], tasks: [{ connector: 'c', task: 0 }] },
   delayMs: 1234,
 }
-const complete: Assignment = { ...full, revoked: NO_WORK, delayMs: 0 }
-const rejected: Assignment = { ...complete, error: 1, assigned: NO_WORK }
+const complete: WorkerAssignment = { ...full, revoked: NO_WORK, delayMs: 0 }
+const rejected: WorkerAssignment = { ...complete, error: 1, assigned: NO_WORK }
 const url = 'http://w:8083/'
 
 describe('the protocol of a group of workers', () => {

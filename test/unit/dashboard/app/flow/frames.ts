@@ -6,11 +6,11 @@ import type {
   LogCell,
   LogState,
   NodeState,
-  PartitionState,
+  FramePartition,
 } from '../../../../../dashboard/model/frame.ts'
 import type {
   ClientState,
-  Endpoint,
+  MessageEndpoint,
   MessageState,
 } from '../../../../../failures/history/traffic.ts'
 
@@ -31,12 +31,12 @@ export function log(end: number, more: Partial<LogState> = {}): LogState {
 }
 
 /** Its replicas are on brokers 1, 2 and so on, and broker 1 leads it. */
-export function partition(id: string, logs: LogState[], more: Partial<PartitionState> = {}) {
+export function partition(id: string, logs: LogState[], more: Partial<FramePartition> = {}) {
   const replicas = logs.map((each, index) => ({ broker: index + 1, log: each }))
   const [, topic = '', number = ''] = /^(.*)-(\d+)$/s.exec(id) ?? []
   const isr = replicas.map(({ broker }) => broker)
   const roles = { leader: 1, leaderEpoch: 0, isr, minInsyncReplicas: 1 }
-  return { id, topic, partition: Number(number), ...roles, replicas, ...more } as PartitionState
+  return { id, topic, partition: Number(number), ...roles, replicas, ...more } as FramePartition
 }
 
 export function node(id: number, more: Partial<NodeState> = {}): NodeState {
@@ -63,8 +63,8 @@ export function group(id: string, members: [string, string[]][], more: Partial<G
 
 export function message(
   id: number,
-  from: Endpoint,
-  to: Endpoint,
+  from: MessageEndpoint,
+  to: MessageEndpoint,
   more: Partial<MessageState> = {},
 ) {
   const partitions = [{ id: 'orders-0', records: [cell(2)], count: 1 }]

@@ -11,7 +11,7 @@ import { routesOf, spotOf } from '../../../../../dashboard/app/views/flow/routes
 import { termsIn } from '../../../../../dashboard/app/views/flow/terms.ts'
 import { parseSubject } from '../../../../../dashboard/app/views/flow/subject.ts'
 import { EMPTY_FRAME } from '../../../../../dashboard/model/frame-patch.ts'
-import type { Frame, PartitionState } from '../../../../../dashboard/model/frame.ts'
+import type { Frame, FramePartition } from '../../../../../dashboard/model/frame.ts'
 import type { IncidentState } from '../../../../../dashboard/model/incident.ts'
 import type { MessageState } from '../../../../../failures/history/traffic.ts'
 import {
@@ -302,7 +302,7 @@ describe('the layout', () => {
 
   it('pages through the partitions in order, and opens on one that has changed', () => {
     const healthy = range(0, 20).map((index) => partition(`t-${index}`, [log(3), log(3), log(3)]))
-    const change: Partial<PartitionState> = { election: { leader: 2, isUnclean: false } }
+    const change: Partial<FramePartition> = { election: { leader: 2, isUnclean: false } }
     const frame = frameOf({
       partitions: healthy.with(17, { ...healthy[17]!, ...change }).toReversed(),
     })

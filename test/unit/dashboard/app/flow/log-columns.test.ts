@@ -12,14 +12,14 @@ import {
   positionOf,
   slotOf,
 } from '../../../../../dashboard/app/views/flow/log-columns.ts'
-import type { PartitionState } from '../../../../../dashboard/model/frame.ts'
+import type { FramePartition } from '../../../../../dashboard/model/frame.ts'
 import { cell, log, partition, range } from './frames.ts'
 
-const axis = (state: PartitionState, count = 8) =>
+const axis = (state: FramePartition, count = 8) =>
   columnsOf(state, count)
     .map(({ from, to }) => (to - from === 1 ? from : `${from}-${to - 1}`))
     .join(' ')
-const slots = (state: PartitionState, replica: number) =>
+const slots = (state: FramePartition, replica: number) =>
   columnsOf(state, 8)
     .map((column) => slotOf(state.replicas[replica]!.log!, column).kind)
     .join(' ')

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { ClientError, GroupLink } from '../../../../../failures/history/traffic-counts.ts'
 import type {
-  Application,
-  Flow,
+  ApplicationMap,
+  ApplicationFlow,
   MappedConnector,
 } from '../../../../../dashboard/model/application.ts'
 import type { GroupState } from '../../../../../dashboard/model/frame.ts'
@@ -28,7 +28,11 @@ const LOG = {
   epochs: [],
 }
 
-function writes(clientId: string, topic: string, rest: Partial<Flow> = {}): Flow {
+function writes(
+  clientId: string,
+  topic: string,
+  rest: Partial<ApplicationFlow> = {},
+): ApplicationFlow {
   const counts = { records: 9, rate: 2, lastRequestMs: NOW_MS, lastRecordMs: NOW_MS }
   return { kind: 'produce', clientId, topic, scope: null, ...counts, ...rest }
 }
@@ -51,7 +55,7 @@ function failure(api: string, error: string, rest: Partial<ClientError> = {}): C
   return { api, error, count: 1, lastMs: NOW_MS, ...subject, ...rest }
 }
 
-function graphOf(evidence: Partial<Application>, groups: GroupState[] = [], stall?: string) {
+function graphOf(evidence: Partial<ApplicationMap>, groups: GroupState[] = [], stall?: string) {
   const lists = { flows: [], groupLinks: [], errors: [], connectors: [], partitionRates: [] }
   const cluster = { bootstrapServers: '', ownClientId: 'own', internalTopics: ['configs'] }
   const leadership = { leader: 1, leaderEpoch: 0, isr: [1], minInsyncReplicas: 1, stall }
@@ -80,7 +84,7 @@ const statusIn = ({ nodes }: Graph, id: string) =>
 
 describe('a group without committed offsets', () => {
   const COUNTED = 'billing reads orders: 2/s 3,000 read, no commit'
-  const FETCHED: Flow = {
+  const FETCHED: ApplicationFlow = {
     ...reads('billing'),
     firstRecordMs: LONG_AGO_MS,
     fetchedByPartition: [
@@ -90,7 +94,11 @@ describe('a group without committed offsets', () => {
   }
   const rebalancedAgo = (ms: number) => ({ rebalances: [{ atMs: NOW_MS - ms, text: '' }] })
 
-  function shown(flow: Partial<Flow>, state: Partial<GroupState> = {}, ...others: GroupState[]) {
+  function shown(
+    flow: Partial<ApplicationFlow>,
+    state: Partial<GroupState> = {},
+    ...others: GroupState[]
+  ) {
     const groups = [group('g', ['billing'], state), ...others]
     const graph = graphOf({ flows: [{ ...FETCHED, ...flow }] }, groups)
     return [...edgesOf(graph), statusIn(graph, 'client:billing')]

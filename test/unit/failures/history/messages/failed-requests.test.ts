@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { FailedRequests } from '../../../../../failures/history/messages/failed-requests.ts'
-import type { Message } from '../../../../../failures/history/messages/message.ts'
+import type { ObservedMessage } from '../../../../../failures/history/messages/message.ts'
 import { EMPTY_FRAME } from '../../../../../dashboard/model/frame-patch.ts'
 import type { Frame } from '../../../../../dashboard/model/frame.ts'
 import { withRequestStalls } from '../../../../../dashboard/frames/frame-stalls.ts'
@@ -15,11 +15,11 @@ const FRAME: Frame = {
 
 type Step = (requests: FailedRequests, atMs: number) => void
 
-function messageOf(name: string, fields: Partial<Message['summary']>): Message {
+function messageOf(name: string, fields: Partial<ObservedMessage['summary']>): ObservedMessage {
   const records = [{ offset: -1, key: null, value: 'v' }]
   const partitions = [{ id: 't-0', records, count: 1, error: fields.error }]
-  const summary: Message['summary'] = { kind: 'produce', partitions, ...fields }
-  return { header: { api: { name } }, summary } as Message
+  const summary: ObservedMessage['summary'] = { kind: 'produce', partitions, ...fields }
+  return { header: { api: { name } }, summary } as ObservedMessage
 }
 
 function send(isPending: boolean, acks = -1): Step {
@@ -31,7 +31,11 @@ function send(isPending: boolean, acks = -1): Step {
     )
 }
 
-function exchange(api: string, response: Partial<Message['summary']> = {}, client = 'app'): Step {
+function exchange(
+  api: string,
+  response: Partial<ObservedMessage['summary']> = {},
+  client = 'app',
+): Step {
   return (requests, atMs) => {
     requests.onRequest(messageOf(api, {}), { client, broker: 1, atMs })
     requests.onResponse(messageOf(api, response), { client, broker: 1, atMs })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   assignTasks,
-  type AssignorMember,
+  type TaskAssignorMember,
 } from '../../../../../platform/streams/runtime/task-assignor.ts'
 
 function tasksOf(...counts: number[]) {
@@ -14,7 +14,7 @@ function tasksOf(...counts: number[]) {
   )
 }
 
-function member(memberId: string, more: Partial<AssignorMember> = {}): AssignorMember {
+function member(memberId: string, more: Partial<TaskAssignorMember> = {}): TaskAssignorMember {
   return { memberId, generation: 1, owned: [], localState: {}, ...more }
 }
 

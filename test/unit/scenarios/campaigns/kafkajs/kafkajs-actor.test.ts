@@ -2,7 +2,7 @@
 // partition leader and of the client.
 import { describe, expect, it } from 'vitest'
 import { createKafkajs } from '../../../../../scenarios/campaigns/kafkajs/kafkajs-actor.ts'
-import { History } from '../../../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../../../scenarios/simulator/history/history.ts'
 import type { KafkajsPlan } from '../../../../../scenarios/simulator/plan/workload-plan.ts'
 import { SimClient } from '../../../../support/sim/sim-client.ts'
 import { SimCluster } from '../../../../support/sim/sim-cluster.ts'
@@ -28,7 +28,7 @@ async function run(seed: number, plan = PLAN) {
   const client = new SimClient(world.node('admin').ports, cluster.bootstrap())
   client.createTopic('t', 2, () => (isCreated = true))
   world.runUntil(() => isCreated, 10_000)
-  const history = new History(() => world.scheduler.nowMs)
+  const history = new OperationHistory(() => world.scheduler.nowMs)
   history.onEntry(({ of, kind, process, operation }) =>
     world.trace.add(world.scheduler.nowUs, process, `history.${kind}`, {
       of,

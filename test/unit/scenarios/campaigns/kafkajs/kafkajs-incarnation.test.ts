@@ -2,7 +2,7 @@
 // kill such a client. A stub library reproduces the loop.
 import type { Consumer, KafkaConfig, LogEntry, Producer } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
-import { History } from '../../../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../../../scenarios/simulator/history/history.ts'
 import {
   KafkajsIncarnation,
   type KafkajsExports,
@@ -71,7 +71,7 @@ async function stopped(fetches: number) {
   const incarnation = new KafkajsIncarnation(
     PLAN,
     {
-      history: new History(() => world.scheduler.nowMs),
+      history: new OperationHistory(() => world.scheduler.nowMs),
       bootstrap: [],
       random: world.random('workload'),
       ports: world.node('k').ports,

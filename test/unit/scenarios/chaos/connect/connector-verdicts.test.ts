@@ -13,7 +13,7 @@ import {
   compareDelivery,
   describePosition,
 } from '../../../../../scenarios/chaos/verdict/delivery.ts'
-import { findIds, Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { findIds, OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 
 const guarantee = 'at-least-once'
 const SINK: Scenario = {
@@ -68,11 +68,15 @@ describe('a pipeline', () => {
     const inputs = items('the workload', source)
     const deliveries = [
       compareDelivery(
-        new Target({ output: 'orders', guarantee }),
+        new OutputTarget({ output: 'orders', guarantee }),
         inputs,
         items('orders', topic, 0),
       ),
-      compareDelivery(new Target({ sink: () => [], guarantee }), inputs, items('the sink', sink)),
+      compareDelivery(
+        new OutputTarget({ sink: () => [], guarantee }),
+        inputs,
+        items('the sink', sink),
+      ),
     ]
     const positions = new Set(inputs.slice(0, required?.length).map(describePosition))
     return refineDeliveries(deliveries, (input) => positions.has(describePosition(input)))

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import {
   ChangeLog,
-  type Operation,
-  type Row,
+  type RowOperation,
+  type LoggedRow,
 } from '../../../../../scenarios/chaos/connect/systems/tables/change-log.ts'
 import {
   listDeadLettered,
@@ -15,7 +15,7 @@ import { DebeziumSource } from '../../../../../scenarios/chaos/connect/systems/t
 import {
   startTrace,
   traceTransforms,
-  type Trace,
+  type TransformTrace,
 } from '../../../../../scenarios/chaos/connect/systems/tables/transform-trace.ts'
 import { transforms, type Settings } from '../../../connect/check/check-files.ts'
 
@@ -59,12 +59,12 @@ describe('a transform', () => {
     'predicates.tombstone.type': 'RecordIsTombstone',
     'predicates.header.type': 'HasHeaderKey',
   }
-  const follow = (transform: Settings, start: Trace) =>
+  const follow = (transform: Settings, start: TransformTrace) =>
     traceTransforms({ ...predicates, ...transforms({ t: transform }) }, start)
   const router = { type: 'RegexRouter', regex: '(.*)', replacement: 'new-$1' }
   const blocked = { obstacle: expect.stringContaining('cannot follow') }
 
-  it.each<[Settings, Trace, object]>([
+  it.each<[Settings, TransformTrace, object]>([
     [router, ROWS, { topic: 'new-orders' }],
     [{ ...router, regex: '(ord)' }, ROWS, ROWS],
     [{ ...router, predicate: 'other' }, ROWS, ROWS],
@@ -105,7 +105,7 @@ describe('the changes of a row', () => {
   const cells = (item: string, id = '1') => ({ id, item })
 
   /** The ID of each change is its operation, which is also the new value of `item`. */
-  async function logOf(operations: Operation[], sink = {}, trace = ROWS) {
+  async function logOf(operations: RowOperation[], sink = {}, trace = ROWS) {
     const fields = ['id', 'item'].map((name) => ({
       name,
       type: parseType('text', 'postgres'),
@@ -125,7 +125,7 @@ describe('the changes of a row', () => {
     } as unknown as Flow
 
     const log = new ChangeLog()
-    const row: Row = { flow, changes: [], isReferenced: false, isFinal: false }
+    const row: LoggedRow = { flow, changes: [], isReferenced: false, isFinal: false }
     for (const operation of operations) {
       const values = new Map(Object.entries(cells(operation)))
       await log.add(

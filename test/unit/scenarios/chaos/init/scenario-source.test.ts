@@ -2,7 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, it, vi } from 'vitest'
-import type { InitOptions, Observation } from '../../../../../scenarios/chaos/init/observation.ts'
+import type {
+  InitOptions,
+  ApplicationObservation,
+} from '../../../../../scenarios/chaos/init/observation.ts'
 import { generateScenario } from '../../../../../scenarios/chaos/init/scenario-source.ts'
 import { loadGenerated } from './load-generated.ts'
 
@@ -10,7 +13,7 @@ const directory = mkdtempSync(join(tmpdir(), 'kafkette-source-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 afterEach(() => vi.unstubAllEnvs())
 
-const RELAY: Observation = {
+const RELAY: ApplicationObservation = {
   input: 'orders',
   reads: ['orders'],
   writes: ['invoices'],
@@ -22,7 +25,11 @@ const RELAY: Observation = {
 }
 let count = 0
 
-function generate(options: Partial<InitOptions>, seen: Partial<Observation> = {}, paths = {}) {
+function generate(
+  options: Partial<InitOptions>,
+  seen: Partial<ApplicationObservation> = {},
+  paths = {},
+) {
   const file = join(directory, `${(count += 1)}.mjs`)
   const generated = generateScenario(
     { command: ['./app'], cluster: {}, ...options },

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { Point } from '../../../../../scenarios/chaos/simulation/effect.ts'
+import type { FaultPoint } from '../../../../../scenarios/chaos/simulation/effect.ts'
 import { FAULT_NAMES } from '../../../../../scenarios/chaos/simulation/fault-table.ts'
 import { formatReplay, parseReplay } from '../../../../../scenarios/chaos/simulation/run-plan.ts'
 import { drawPairs, listSingles } from '../../../../../scenarios/chaos/simulation/search/sweep.ts'
@@ -9,7 +9,7 @@ import { simulate } from '../../../../../scenarios/chaos/simulation/simulate.ts'
 import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 import { ROOT } from '../../../../../tools/build/manifest.ts'
 
-const POINTS: Point[] = [
+const POINTS: FaultPoint[] = [
   { number: 1, ordinal: 1, kind: 'request', api: 'Metadata', summary: 'Metadata', isWrite: false },
   { number: 2, ordinal: 1, kind: 'statement', summary: 'INSERT', isWrite: true, dependency: 'DB' },
   { number: 3, ordinal: 1, kind: 'request', api: 'Produce', summary: 'Produce', isWrite: true },

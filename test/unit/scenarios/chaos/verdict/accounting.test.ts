@@ -5,7 +5,7 @@ import {
   listUncompared,
 } from '../../../../../scenarios/chaos/verdict/accounting.ts'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { historyOf, item, RELAY, rulesOf } from '../relay-history.ts'
 
 const EXPECTATION = {
@@ -22,7 +22,7 @@ it.each([
 ])('outputs in %j give "%s"', (topics, text) => {
   const outputs = topics.map((topic, id) => item({ topic, partition: 0 }, id, id))
   const delivery = compareDelivery(
-    new Target(EXPECTATION),
+    new OutputTarget(EXPECTATION),
     historyOf(2, []).contents.inputs,
     outputs,
   )
@@ -44,6 +44,6 @@ it('accounts for a record of an earlier run in another topic', () => {
 
   expect(findUnaccounted(history, rulesOf(RELAY), [])).toContain('belongs to no input')
   expect(
-    findUnaccounted(history, rulesOf(new Target(EXPECTATION, { earlierIds: [id] })), []),
+    findUnaccounted(history, rulesOf(new OutputTarget(EXPECTATION, { earlierIds: [id] })), []),
   ).toBeNull()
 })

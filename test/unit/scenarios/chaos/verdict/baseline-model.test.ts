@@ -6,9 +6,9 @@ import {
   isAggregate,
   isUniform,
   learn,
-  type Observation,
+  type BaselineObservation,
 } from '../../../../../scenarios/chaos/verdict/baseline-model.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 
 type Options = Partial<Comparison> & { readonly sink?: () => never[] }
 
@@ -27,8 +27,8 @@ function items(topic: string, text: string): Item[] {
   })
 }
 
-function observe(inputs: string, outputs: string, options: Options = {}): Observation {
-  const target = new Target({ output: 'out', guarantee: 'at-least-once', ...options })
+function observe(inputs: string, outputs: string, options: Options = {}): BaselineObservation {
+  const target = new OutputTarget({ output: 'out', guarantee: 'at-least-once', ...options })
   return { target, inputs: items('in', inputs), outputs: items('out', outputs) }
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { compareContents } from '../../../../../scenarios/chaos/verdict/compare-contents.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { historyOf, IN, item, RELAY, rulesOf, send } from '../relay-history.ts'
 
 it('finds the output of an aborted record with its own ID, however it was fetched', () => {
@@ -16,7 +16,7 @@ it.each([
   ['read-back', 0],
 ])('a copy in a %s topic delivers %i records', (topic, count) => {
   const model = { topics: ['out'], sideTopics: ['side'], expected: () => undefined } as never
-  const target = new Target({ output: 'out', guarantee: 'at-least-once' }, { model })
+  const target = new OutputTarget({ output: 'out', guarantee: 'at-least-once' }, { model })
   const history = historyOf(1, [{ kind: 'topic', topic: 'read-back', use: 'fetch' }], {
     others: [item({ topic, partition: 0 }, 0, 0)],
   })

@@ -4,14 +4,14 @@ import {
   findIncomplete,
   needsCommits,
 } from '../../../../../scenarios/chaos/verdict/completeness.ts'
-import { Findings } from '../../../../../scenarios/chaos/verdict/findings.ts'
+import { HistoryFindings } from '../../../../../scenarios/chaos/verdict/findings.ts'
 import type { Rules } from '../../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { historyOf, IN, item, reading, RELAY, relay, rulesOf } from '../relay-history.ts'
 
 const DRAINING = { kind: 'state', state: 'draining' }
 const CONFIRMED = [DRAINING, { kind: 'state', state: 'confirming' }, reading(1), reading(1)]
-const AGGREGATE = new Target({ output: 'out', guarantee: 'final-value' })
+const AGGREGATE = new OutputTarget({ output: 'out', guarantee: 'final-value' })
 
 it.each<[string, string | null, object[], Partial<Rules>]>([
   ['a restart', null, CONFIRMED, {}],
@@ -25,7 +25,7 @@ it.each<[string, string | null, object[], Partial<Rules>]>([
   const history = historyOf(1, [relay(0), ...steps], { isExhausted: true })
   const rules = { ...rulesOf(RELAY), ...changes }
 
-  expect(findIncomplete(history, rules, new Findings(history, rules))).toBe(doubt)
+  expect(findIncomplete(history, rules, new HistoryFindings(history, rules))).toBe(doubt)
 })
 
 it('needs no commits for the input of a workload', () => {

@@ -4,14 +4,14 @@ import type { Item } from '../../../../../scenarios/chaos/record-id.ts'
 import { finalsOf } from '../../../../../scenarios/chaos/verdict/baseline-model.ts'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { explainDelivery } from '../../../../../scenarios/chaos/verdict/explain.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { IN, item, OUT, RELAY, runOf } from '../relay-history.ts'
 
 const INPUTS = [item(IN, 0, 5)]
 const AUDIT = { topic: 'audit', partition: 0 }
 const REJECTED = { topic: 'rejected', partition: 0 }
 const target = (comparison: Partial<Comparison>, output = 'out') =>
-  new Target({ output, guarantee: 'ordered', deadLetters: ['rejected'], ...comparison })
+  new OutputTarget({ output, guarantee: 'ordered', deadLetters: ['rejected'], ...comparison })
 
 it('takes a record for unexpected only in the output, and not if its input was aborted', () => {
   const outputs = [item(OUT, 0, 7), item(OUT, 1, 8), item(AUDIT, 0, 9)]
@@ -44,7 +44,7 @@ it('does not compare the key, the HTTP path or a dead letter with the input', ()
 
 it('reports the keys of an aggregate that are missing or new', () => {
   const model = { finals: finalsOf(RELAY, [item(OUT, 0, 1)]) } as never
-  const aggregate = new Target({ output: 'out', guarantee: 'final-value' }, { model })
+  const aggregate = new OutputTarget({ output: 'out', guarantee: 'final-value' }, { model })
 
   expect(
     compareDelivery(aggregate, [], [item(OUT, 0, 2)]).wrong.map(({ problem }) => problem),

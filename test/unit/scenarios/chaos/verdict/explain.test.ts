@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { explainDelivery } from '../../../../../scenarios/chaos/verdict/explain.ts'
 import type { Run } from '../../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import {
   commit,
   fetch,
@@ -21,9 +21,9 @@ import {
 
 const FETCH = fetch(0, 1)
 const SKIPPED = [FETCH, commit(2)]
-const EXACT = new Target({ output: 'out', guarantee: 'exactly-once' })
+const EXACT = new OutputTarget({ output: 'out', guarantee: 'exactly-once' })
 const learned = (hasSeen: boolean) =>
-  new Target(
+  new OutputTarget(
     { output: 'out', guarantee: 'at-least-once' },
     { model: { expected: () => undefined, hasSeen: () => hasSeen } as never },
   )
@@ -91,7 +91,7 @@ it.each<[string, object[]]>([
   ['redelivery', [FETCH, FETCH]],
   ['application-retry', [FETCH, send(0), send(0)]],
 ])('attributes a duplicate in a sink to %s', (cause, steps) => {
-  const sink = new Target({ sink: () => [], guarantee: 'exactly-once' }, { sinkName: 'out' })
+  const sink = new OutputTarget({ sink: () => [], guarantee: 'exactly-once' }, { sinkName: 'out' })
   expect(explain(steps, sink, {}, [0, 0]).cause).toBe(cause)
 })
 
@@ -127,7 +127,7 @@ it("follows a record with acks=1 to its leader's truncation", () => {
 })
 
 it('lists only the faults for a wrong aggregate without requests', () => {
-  const aggregate = new Target({ output: 'out', guarantee: 'final-value' })
+  const aggregate = new OutputTarget({ output: 'out', guarantee: 'final-value' })
   const violation = explain([send(0), restart(1), restart(null)], aggregate, { hasRequests: false })
 
   expect(violation.timeline.map(({ text }) => text)).toEqual(['Stop 1', 'Start 1'])
@@ -137,7 +137,7 @@ it('lists only the faults for a wrong aggregate without requests', () => {
 })
 
 it('does not blame the library for an aggregate if the step is uncertain', () => {
-  const aggregate = new Target({ output: 'out', guarantee: 'final-value' })
+  const aggregate = new OutputTarget({ output: 'out', guarantee: 'final-value' })
   const steps = [restart(1), fetch(9, 9), send(0)]
   const extras = [{ item: item(IN, 9, 9), original: null, isAborted: true, fault: 1 }]
   const violation = explain(steps, aggregate, historyOf(2, steps, { extras }))

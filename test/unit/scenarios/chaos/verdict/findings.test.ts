@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { Contents } from '../../../../../scenarios/chaos/history/history.ts'
-import { Findings } from '../../../../../scenarios/chaos/verdict/findings.ts'
+import { HistoryFindings } from '../../../../../scenarios/chaos/verdict/findings.ts'
 import type { Rules } from '../../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { exit, historyOf, IN, item, OUT, reading, RELAY, rulesOf, send } from '../relay-history.ts'
 
 const START = { ...exit(), change: 'started' }
 const SECOND = { ...IN, partition: 1 }
-const FAN_OUT = new Target(
+const FAN_OUT = new OutputTarget(
   { output: 'out', guarantee: 'at-least-once' },
   {
     tracker: {
@@ -24,7 +24,7 @@ function findingsOf(
   rules: Partial<Rules> = {},
   contents: Partial<Contents> = {},
 ) {
-  return new Findings(historyOf(inputs, steps, contents), { ...rulesOf(RELAY), ...rules })
+  return new HistoryFindings(historyOf(inputs, steps, contents), { ...rulesOf(RELAY), ...rules })
 }
 
 it('has a violation as soon as no further output can repair it', () => {
@@ -126,7 +126,7 @@ it.each([
   [1, true],
   [0, false],
 ])('a reading that saw %i of 1 inputs makes a wrong value final: %s', (inputs, isFinal) => {
-  const targets = [new Target({ output: 'out', guarantee: 'final-value' })]
+  const targets = [new OutputTarget({ output: 'out', guarantee: 'final-value' })]
   const read = { ...reading(1), inputs }
 
   expect(

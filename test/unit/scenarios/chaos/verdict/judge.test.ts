@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Contents } from '../../../../../scenarios/chaos/history/history.ts'
 import { judge } from '../../../../../scenarios/chaos/verdict/judge.ts'
 import type { Rules } from '../../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import {
   commit,
   fetch,
@@ -26,7 +26,7 @@ function judgeRun(steps: object[], rules: Partial<Rules> = {}, contents: Partial
 }
 
 it('compares nothing in a baseline, or in a run without input', () => {
-  const targets = [new Target(EXPECTATION, { isBaseline: true })]
+  const targets = [new OutputTarget(EXPECTATION, { isBaseline: true })]
 
   expect(judgeRun(REORDERED, { targets }).conclusion).toEqual({ verdict: 'pass' })
   expect(judgeRun([], { input: 'none' }).conclusion).toEqual({ verdict: 'pass' })
@@ -58,7 +58,7 @@ describe('a timeout', () => {
   })
 
   it('is inconclusive if the records have become dead letters', () => {
-    const targets = [new Target({ ...EXPECTATION, deadLetters: ['rejected'] })]
+    const targets = [new OutputTarget({ ...EXPECTATION, deadLetters: ['rejected'] })]
     const outputs = [[item({ ...OUT, topic: 'rejected' }, 0, 0)]]
 
     expect(
@@ -94,11 +94,11 @@ describe('a timeout', () => {
   })
 })
 
-it.each<[string, object, Target[]]>([
+it.each<[string, object, OutputTarget[]]>([
   ['another fault', { fault: { fault: 'rebalance' } }, [RELAY]],
   ['a fault that did not fire', { outcome: { state: 'pending' } }, [RELAY]],
   ['custom checks', {}, []],
-  ['an aggregate', {}, [new Target({ output: 'out', guarantee: 'final-value' })]],
+  ['an aggregate', {}, [new OutputTarget({ output: 'out', guarantee: 'final-value' })]],
 ])('does not warn of untested idempotence with %s', (_, change, targets) => {
   const history = historyOf(0, restart(1))
   const faults = [

@@ -7,7 +7,7 @@ import {
   findOvertakenMs,
 } from '../../../../../scenarios/chaos/verdict/loss-circumstances.ts'
 import { EvidenceIndex } from '../../../../../scenarios/chaos/verdict/record-history.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import {
   commit,
   exit,
@@ -88,7 +88,7 @@ describe('a lost record was overtaken', () => {
     ['the sink', true],
     ['audit', false],
   ])('in a sink by a record in %s: %s', (topic, wasOvertaken) => {
-    const sink = new Target({ sink: () => [], guarantee: 'at-least-once' })
+    const sink = new OutputTarget({ sink: () => [], guarantee: 'at-least-once' })
     const outputs = [[item({ topic, partition: -1 }, 0, 2)]]
     expect(contextOf([FETCH, commit(3)], { outputs }, sink)).toMatchObject({
       isSink: true,
@@ -155,7 +155,7 @@ it.each<[object, boolean]>([
 
 it('does not blame a sink for an output that is missing from a topic', () => {
   const model = { topics: [], expected: () => [{ topic: 'audit', fields: new Map() }] } as never
-  const sink = new Target({ sink: () => [], guarantee: 'at-least-once' }, { model })
+  const sink = new OutputTarget({ sink: () => [], guarantee: 'at-least-once' }, { model })
 
   expect(contextOf([FETCH], {}, sink).isSink).toBe(false)
 })

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { refineDeliveries } from '../../../../../scenarios/chaos/verdict/pipeline-deliveries.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { IN, item, OUT, range, RELAY } from '../relay-history.ts'
 
-const SINK = new Target({ sink: () => [], guarantee: 'at-least-once' })
+const SINK = new OutputTarget({ sink: () => [], guarantee: 'at-least-once' })
 const SOURCE = { topic: 'table', partition: -1 }
 
 /** Three of four inputs are due. Only input 1 has reached the topic, and the sink is empty. */
-function lostOf(place: typeof IN, targets: Target[]): string[][] {
+function lostOf(place: typeof IN, targets: OutputTarget[]): string[][] {
   const inputs = range(4).map((id) => item(place, id, id))
   const deliveries = targets.map((target) =>
     compareDelivery(target, inputs, target.isSink ? [] : [item(OUT, 0, 1)]),

@@ -4,7 +4,7 @@ import {
   hasEndlessInput,
   type Rules,
 } from '../../../../../scenarios/chaos/verdict/rules.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { RELAY, rulesOf } from '../relay-history.ts'
 
 it.each<[Rules['app'], boolean, boolean]>([
@@ -20,6 +20,8 @@ it.each<[Rules['app'], boolean, boolean]>([
 )
 
 it('does not restart an aggregate, or an application that has only custom checks', () => {
-  expect(canRestart(rulesOf(new Target({ output: 'out', guarantee: 'final-value' })))).toBe(false)
+  expect(canRestart(rulesOf(new OutputTarget({ output: 'out', guarantee: 'final-value' })))).toBe(
+    false,
+  )
   expect(canRestart({ ...rulesOf(RELAY), targets: [] })).toBe(false)
 })

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { eventsOf } from '../../../../../scenarios/chaos/history/history.ts'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { explainDelivery } from '../../../../../scenarios/chaos/verdict/explain.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { commit, fetch, historyOf, RELAY, runOf, send } from '../relay-history.ts'
 
 const DENIED = { error: 'TOPIC_AUTHORIZATION_FAILED' }
-const EXACT = new Target({ output: 'out', guarantee: 'exactly-once' })
+const EXACT = new OutputTarget({ output: 'out', guarantee: 'exactly-once' })
 
 /** One stage handles a record. `at` is its offset in the topic that the stage reads. */
 const hop = (id: number, from: string, to: string, more = {}, at = id) => [

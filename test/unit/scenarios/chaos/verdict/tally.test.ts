@@ -2,13 +2,13 @@ import { expect, it } from 'vitest'
 import type { Comparison } from '../../../../../scenarios/chaos/index.ts'
 import { compareDelivery } from '../../../../../scenarios/chaos/verdict/delivery.ts'
 import { addTallies, checkOf, tallyOf } from '../../../../../scenarios/chaos/verdict/tally.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { IN, item, OUT } from '../relay-history.ts'
 
 const USUAL = '1 input records, 1 output records, 0 missing, 0 duplicated'
 
 function tally(comparison: Partial<Comparison>, outputs = [item(OUT, 0, 0)]) {
-  const target = new Target({ output: 'out', guarantee: 'at-least-once', ...comparison })
+  const target = new OutputTarget({ output: 'out', guarantee: 'at-least-once', ...comparison })
   return tallyOf(compareDelivery(target, [item(IN, 0, 0)], outputs), 'passed')
 }
 

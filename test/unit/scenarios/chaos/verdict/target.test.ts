@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Comparison } from '../../../../../scenarios/chaos/index.ts'
 import {
   findIds,
-  Target,
+  OutputTarget,
   type TargetOptions,
 } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { IN, item } from '../relay-history.ts'
@@ -10,7 +10,7 @@ import { IN, item } from '../relay-history.ts'
 const firstId = 20_000_001
 const ID = `${firstId}`
 const target = (options: TargetOptions, comparison: Partial<Comparison> = {}) =>
-  new Target({ output: 'out', guarantee: 'at-least-once', ...comparison }, options)
+  new OutputTarget({ output: 'out', guarantee: 'at-least-once', ...comparison }, options)
 /** Its key is 7. */
 const record = (value: string) => ({
   ...item(IN, 0, 7),
@@ -49,7 +49,7 @@ it('reads the ID in a value that has no schema', () => {
 it("identifies a workload's input and a sink's rows by their keys, whatever the match", () => {
   const comparison = { guarantee: 'at-least-once', match: 'header:trace' } as const
   const idsIn = (sink: object) =>
-    new Target({ ...comparison, sink: sink as never }).outputIds(record(''))
+    new OutputTarget({ ...comparison, sink: sink as never }).outputIds(record(''))
 
   expect(target({}, comparison).inputId({ ...record(''), partition: -1 })).toBe('7')
   expect(target({}, comparison).outputIds(record(''))).toEqual(['t'])

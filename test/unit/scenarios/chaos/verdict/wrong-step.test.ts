@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Contents } from '../../../../../scenarios/chaos/history/history.ts'
-import { Target } from '../../../../../scenarios/chaos/verdict/target.ts'
+import { OutputTarget } from '../../../../../scenarios/chaos/verdict/target.ts'
 import { findWrongStep } from '../../../../../scenarios/chaos/verdict/wrong-step.ts'
 import {
   commit,
@@ -88,7 +88,7 @@ describe('a count', () => {
     model: { sample: { inputs: range(4), outputs: counts(...values) } } as never,
   })
   const EXPECTATION = { output: 'out', guarantee: 'final-value' } as const
-  const COUNTER = new Target(EXPECTATION, baseline())
+  const COUNTER = new OutputTarget(EXPECTATION, baseline())
 
   it.each([
     [3, ['redelivery']],
@@ -102,11 +102,14 @@ describe('a count', () => {
   })
 
   it.each([
-    ['fewer outputs than inputs', new Target(EXPECTATION, baseline([1, 2, 3]))],
-    ['a repeated value', new Target(EXPECTATION, baseline([1, 2, 3, 3]))],
+    ['fewer outputs than inputs', new OutputTarget(EXPECTATION, baseline([1, 2, 3]))],
+    ['a repeated value', new OutputTarget(EXPECTATION, baseline([1, 2, 3, 3]))],
     [
       'a sink',
-      new Target({ sink: () => [], guarantee: 'final-value' }, { ...baseline(), sinkName: 'out' }),
+      new OutputTarget(
+        { sink: () => [], guarantee: 'final-value' },
+        { ...baseline(), sinkName: 'out' },
+      ),
     ],
   ])('proves no step with %s in the baseline', (_, target) => {
     expect(find([write(0, 1), fault(1), write(1, 3)], target)?.step.isCertain).toBe(false)

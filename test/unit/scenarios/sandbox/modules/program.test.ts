@@ -1,10 +1,10 @@
 import MagicString from 'magic-string'
 import { describe, expect, it } from 'vitest'
-import type { Program } from '../../../../../scenarios/sandbox/modules/program.ts'
+import type { CompiledService } from '../../../../../scenarios/sandbox/modules/program.ts'
 import { ModuleProject, runProgram } from '../../../../support/sandbox/module-project.ts'
 
 /** Runs a program that logs the top frames of a stack, and locates them. */
-async function locateFrames(program: Program): Promise<unknown[]> {
+async function locateFrames(program: CompiledService): Promise<unknown[]> {
   const lines = await runProgram(program)
   return lines.map((text) => {
     const [file, line, column] = JSON.parse(text) as [string, number, number]

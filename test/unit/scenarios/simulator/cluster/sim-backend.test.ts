@@ -1,7 +1,7 @@
 // Faults have their specified effect on a simulated cluster, inapplicable faults do nothing, and
 // healing restores the cluster.
 import { describe, expect, it } from 'vitest'
-import { History } from '../../../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../../../scenarios/simulator/history/history.ts'
 import type { Fault } from '../../../../../scenarios/simulator/plan/fault.ts'
 import { SimBackend } from '../../../../../scenarios/simulator/cluster/sim-backend.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
@@ -11,12 +11,12 @@ import { emitUntyped } from '../../../../support/untyped-events.ts'
 class BackendWorld {
   readonly world = new SimWorld({ seed: 3 })
   readonly backend: SimBackend
-  readonly history: History
+  readonly history: OperationHistory
 
   constructor(faults: readonly Fault[] = []) {
     const { world } = this
     const plan = chaosPlan({ faults })
-    this.history = new History(() => world.scheduler.nowMs)
+    this.history = new OperationHistory(() => world.scheduler.nowMs)
     this.backend = new SimBackend(plan, world, this.history)
     this.backend.cluster.start()
     this.settle()

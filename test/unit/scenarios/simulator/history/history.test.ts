@@ -1,6 +1,9 @@
 // A history keeps operations in order, and links each completion to its invocation.
 import { describe, expect, it } from 'vitest'
-import { History, type HistoryEntry } from '../../../../../scenarios/simulator/history/history.ts'
+import {
+  OperationHistory,
+  type HistoryEntry,
+} from '../../../../../scenarios/simulator/history/history.ts'
 import type { Operation } from '../../../../../scenarios/simulator/history/operation.ts'
 import { historyProblems } from '../../../../support/simulator/chaos-world.ts'
 
@@ -9,7 +12,7 @@ const operation: Operation = { op: 'create-topic', topic: 't' }
 describe('history', () => {
   it('numbers and timestamps entries, and notifies listeners', () => {
     let nowMs = 5
-    const history = new History(() => nowMs)
+    const history = new OperationHistory(() => nowMs)
     const observed: HistoryEntry[] = []
     history.onEntry((entry) => observed.push(entry))
     const index = history.invoke('a', operation)
@@ -26,7 +29,7 @@ describe('history', () => {
   })
 
   it('ends the open operations of a crashed process as unknown, and no others', () => {
-    const history = new History(() => 0)
+    const history = new OperationHistory(() => 0)
     for (const process of ['a', 'b', 'a', 'a']) history.invoke(process, operation)
     history.end(0, 'a', 'ok', operation)
     history.abandon('a')
@@ -40,7 +43,7 @@ describe('history', () => {
   })
 
   it('the test helper detects an operation with no completion or two', () => {
-    const history = new History(() => 0)
+    const history = new OperationHistory(() => 0)
     history.invoke('a', operation)
     expect(historyProblems(history.entries)).toEqual(['create-topic 0 is open'])
     history.end(0, 'a', 'ok', operation)

@@ -2,7 +2,7 @@
 // attempts to send one record.
 import { describe, expect, it } from 'vitest'
 import { ConnectionError, TimeoutError, WireError } from '../../../../../src/base/errors.ts'
-import { History } from '../../../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../../../scenarios/simulator/history/history.ts'
 import {
   errorNameOf,
   errorOfCode,
@@ -56,8 +56,8 @@ describe('outcomes', () => {
 describe('a send with several attempts', () => {
   const STATE = { producerId: 7, epoch: 0, baseSequence: 2_147_483_647 }
 
-  function sendOf(...errors: readonly Error[]): { history: History; send: RecordedSend } {
-    const history = new History(() => 0)
+  function sendOf(...errors: readonly Error[]): { history: OperationHistory; send: RecordedSend } {
+    const history = new OperationHistory(() => 0)
     const send = new RecordedSend(
       { history, process: 'p' },
       { topic: 't', partition: 0, value: 'p:0', key: null, acks: -1, idempotent: true },

@@ -1,7 +1,7 @@
 // Scripted brokers return one error at a time, to test how producers and readers classify outcomes,
 // bump the epoch after a lost batch, and handle corrupt data.
 import { describe, expect, it } from 'vitest'
-import { History } from '../../../../../scenarios/simulator/history/history.ts'
+import { OperationHistory } from '../../../../../scenarios/simulator/history/history.ts'
 import type { SendOperation } from '../../../../../scenarios/simulator/history/operation.ts'
 import type { ProducerPlan } from '../../../../../scenarios/simulator/plan/workload-plan.ts'
 import { createProducerActor } from '../../../../../scenarios/simulator/workload/producer/producer-actor.ts'
@@ -40,7 +40,7 @@ const PLAN: ProducerPlan = {
 
 class Script {
   readonly cluster = new ScriptedCluster({ brokers: 1 })
-  readonly history = new History(() => this.cluster.world.scheduler.nowMs)
+  readonly history = new OperationHistory(() => this.cluster.world.scheduler.nowMs)
   readonly context: WorkloadContext
 
   constructor() {
@@ -255,7 +255,7 @@ describe('a workload in simulation', () => {
     const run = (seed: number): string => {
       const cluster = new ScriptedCluster({ brokers: 2, seed })
       cluster.createTopic('t', 2)
-      const history = new History(() => cluster.world.scheduler.nowMs)
+      const history = new OperationHistory(() => cluster.world.scheduler.nowMs)
       const random = cluster.world.random('workload')
       const context = { history, bootstrap: [{ host: 'b1', port: 9092 }], random }
       const plan = { ...PLAN, partitions: [0, 1], inFlight: 5, everyMs: 10, probes: true }

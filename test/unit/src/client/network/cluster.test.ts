@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseClientConfig, type Properties } from '../../../../../src/client/client-config.ts'
 import { parseAddresses } from '../../../../../src/client/client-ports.ts'
-import { Cluster, type Target } from '../../../../../src/client/network/cluster.ts'
+import { Cluster, type RequestTarget } from '../../../../../src/client/network/cluster.ts'
 import { MetadataUpdater } from '../../../../../src/client/network/metadata-updater.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { metadataApi } from '../../../../../src/wire/messages/03-metadata.ts'
@@ -35,7 +35,7 @@ function setUp(properties: Properties = {}, brokers = 3) {
     broker.on(heartbeatApi, (_request, reply) => reply({}))
   }
   const ended: string[] = []
-  const ask = (to: Target): void => {
+  const ask = (to: RequestTarget): void => {
     const call = { api: heartbeatApi, body: () => ({}), timeoutMs: 500 }
     cluster.request(to, 'main', call, (error) => ended.push(error === null ? 'ok' : error.message))
   }

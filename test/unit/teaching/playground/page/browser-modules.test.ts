@@ -11,7 +11,7 @@ import * as host from '../../../../../connect/main/host.browser.ts'
 import { PackageBuffer } from '../../../../../teaching/playground/page/buffer.browser.ts'
 import * as crc from '../../../../../src/base/crc.browser.ts'
 import * as hashes from '../../../../../src/base/hashes.browser.ts'
-import { Output } from '../../../../../src/wire/compression/output.ts'
+import { DecompressedOutput } from '../../../../../src/wire/compression/output.ts'
 import { xxh3 } from '../../../../../src/base/xxhash.browser.ts'
 import { OutputTooLargeError } from '../../../../../src/wire/compression/index.ts'
 import * as compression from '../../../../../src/wire/compression/libraries.browser.ts'
@@ -25,7 +25,7 @@ const TEXTS = [0, 1, 40, 5000].map((count) =>
 )
 
 function gunzip(bytes: Buffer, maxBytes: number): Buffer {
-  const output = new Output('gzip', maxBytes)
+  const output = new DecompressedOutput('gzip', maxBytes)
   compression.gunzip(bytes, output)
   return output.take()
 }

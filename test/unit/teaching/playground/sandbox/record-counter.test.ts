@@ -5,7 +5,7 @@ import type { SandboxAction } from '../../../../../teaching/model/sandbox.ts'
 import {
   ClientRecords,
   violationOf,
-  type Evidence,
+  type ChallengeEvidence,
   type LeaderRecord,
 } from '../../../../../teaching/playground/challenges/evidence.ts'
 import type { PlacedRecord } from '../../../../../teaching/ledger/record-counter.ts'
@@ -218,7 +218,7 @@ describe('the record counter', () => {
       repeated: groups.reduce((sum, { repeated }) => sum + repeated, 0),
     })
 
-    const evidence = topics.map(({ name }, index): Evidence => {
+    const evidence = topics.map(({ name }, index): ChallengeEvidence => {
       const ofTopic = <T extends PlacedRecord>(all: Iterable<T>): T[] =>
         [...all].filter(({ topic }) => topic === name)
       return {
