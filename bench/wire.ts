@@ -2,14 +2,11 @@
 //
 //   npm run bench wire
 import type { Input } from '../src/wire/schema.ts'
-import type { FetchResponse } from '../src/wire/messages/01-fetch.ts'
-import type { MetadataResponse } from '../src/wire/messages/03-metadata.ts'
-import type { ProduceRequest } from '../src/wire/messages/00-produce.ts'
 import type { MessageSchema } from '../src/wire/schema.ts'
 import { Bench } from 'tinybench'
-import { produceRequest } from '../src/wire/messages/00-produce.ts'
-import { fetchResponse } from '../src/wire/messages/01-fetch.ts'
-import { metadataResponse } from '../src/wire/messages/03-metadata.ts'
+import { produceRequest, type ProduceRequest } from '../src/wire/messages/00-produce.ts'
+import { fetchResponse, type FetchResponse } from '../src/wire/messages/01-fetch.ts'
+import { metadataResponse, type MetadataResponse } from '../src/wire/messages/03-metadata.ts'
 import { isBatchCrcValid, readRecords, writeBatch } from '../src/wire/record-batch.ts'
 import { decodeFromBuffer, encodeMessage, encodeToBuffer } from '../src/wire/schema.ts'
 import { Writer } from '../src/wire/writer.ts'

@@ -1,6 +1,5 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { ConfigDef } from '../../src/base/config-def.ts'
-import type { Config } from '../../src/base/config-def.ts'
+import type { Config, ConfigDef } from '../../src/base/config-def.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import {

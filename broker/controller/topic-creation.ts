@@ -8,7 +8,7 @@ import type {
 } from '../../src/wire/messages/19-create-topics.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
-import { METADATA_TOPIC } from '../metadata/topic-name.ts'
+import { collisionKey, METADATA_TOPIC, validateTopicName } from '../metadata/topic-name.ts'
 import { invalidValue, type ControlContext } from './control-context.ts'
 import {
   apiError,
@@ -26,7 +26,6 @@ import {
   validateAssignment,
   type NewPartition,
 } from './replica-assignment.ts'
-import { collisionKey, validateTopicName } from '../metadata/topic-name.ts'
 
 type TopicRequest = CreateTopicsRequest['topics'][number]
 type TopicResult = Input<CreateTopicsResponse['topics'][number]>

@@ -1,6 +1,5 @@
 // Why an application has stopped making progress, given the patterns of its lagging partitions.
-import { entriesOf, isSamePartition } from '../history/entries.ts'
-import type { RecordPosition } from '../history/entries.ts'
+import { entriesOf, isSamePartition, type RecordPosition } from '../history/entries.ts'
 import { hasDefect, HAZARDS } from './library-defects.ts'
 import { isFatal, type Cause } from './record-rule.ts'
 import type { RuleCondition, Rule } from './rule.ts'

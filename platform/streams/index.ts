@@ -95,12 +95,12 @@ export type {
   KeyQueryOptions,
   StreamsMetadata,
 } from './runtime/store-locator.ts'
-export { Stores } from './state/stores.ts'
-export type {
-  SessionStoreOptions,
-  StoreOptions,
-  StoreType,
-  WindowStoreOptions,
+export {
+  Stores,
+  type SessionStoreOptions,
+  type StoreOptions,
+  type StoreType,
+  type WindowStoreOptions,
 } from './state/stores.ts'
 export type {
   AsyncCallback,

@@ -25,11 +25,11 @@ export {
   otherController,
 } from '../../failures/faults/index.ts'
 export type { KafketteErrorCode } from '../../src/base/code-table.ts'
-export { compareRecords } from '../../src/base/compare-records.ts'
-export type {
-  CompareOptions,
-  RecordComparison,
-  RecordGroup,
+export {
+  compareRecords,
+  type CompareOptions,
+  type RecordComparison,
+  type RecordGroup,
 } from '../../src/base/compare-records.ts'
 export type { Cluster } from '../../fixture/index.ts'
 export type * from './scenario.ts'

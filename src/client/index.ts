@@ -5,8 +5,7 @@ import { Consumer } from './consumer/consumer.ts'
 import { Producer } from './producer/producer.ts'
 import { ShareConsumer } from './share/share-consumer.ts'
 
-export { Admin } from './admin/admin.ts'
-export type { NewTopic } from './admin/admin.ts'
+export { Admin, type AdminCalls, type NewTopic } from './admin/admin.ts'
 
 export { ANY_ACL } from './admin/admin-acls.ts'
 export type { EndpointDescription } from './admin/admin-cluster.ts'
@@ -39,7 +38,6 @@ export type { PartitionDescription, TopicDescription } from './admin/admin-topic
 export type { ProducerDescription, TransactionToAbort } from './admin/admin-transactions.ts'
 export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'
 export type { SeriesSummary } from './client-metrics.ts'
-export type { AdminCalls } from './admin/admin.ts'
 export type { PartitionerName } from './producer/partitioner.ts'
 export type { ClientPorts } from './client-ports.ts'
 export { Cluster } from './network/cluster.ts'

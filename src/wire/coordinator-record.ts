@@ -1,7 +1,6 @@
-import { encodePrefixed, type Input, type MessageSchema } from './schema.ts'
+import { decodeMessage, encodePrefixed, type Input, type MessageSchema } from './schema.ts'
 import { WireError } from '../base/errors.ts'
 import { Reader } from './reader.ts'
-import { decodeMessage } from './schema.ts'
 
 const KEY_VERSION = 0
 

@@ -1,9 +1,8 @@
 import type { ApiTypes } from './messages/index.ts'
-import type { Api, Input } from './schema.ts'
 import { requestFlexibleFrom } from './messages/flexible-from.ts'
 import { requestHeader, responseHeader } from './messages/header.ts'
 import { Reader } from './reader.ts'
-import { decodeMessage, encodeMessage, isFlexible } from './schema.ts'
+import { decodeMessage, encodeMessage, isFlexible, type Api, type Input } from './schema.ts'
 import { Writer } from './writer.ts'
 
 /** The name of a Kafka API, such as `Produce`, `Fetch` or `OffsetCommit`. */

@@ -1,7 +1,6 @@
-import type { Uuid } from '../base/uuid.ts'
 import { WireError } from '../base/errors.ts'
 import { toBigInt64, type ExactInt64 } from '../base/int64.ts'
-import { ZERO_UUID } from '../base/uuid.ts'
+import { ZERO_UUID, type Uuid } from '../base/uuid.ts'
 import { writeUuid } from './uuid-bytes.ts'
 
 const TWO_32 = 0x1_0000_0000

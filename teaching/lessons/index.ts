@@ -5,8 +5,7 @@
  */
 
 // This file must load in a browser, so it imports no Node module.
-export { defineLesson } from './api/lesson.ts'
-export type { Lesson, LessonCluster, Round } from './api/lesson.ts'
+export { defineLesson, type Lesson, type LessonCluster, type Round } from './api/lesson.ts'
 export type { ChosenSettings, Configs, Settings } from './api/settings.ts'
 export type {
   LedPartition,

@@ -4,8 +4,7 @@ import { attempt } from '../../../src/base/attempt.ts'
 import { codedError } from '../coded-errors.ts'
 import type { ImportHook } from './import-hook.ts'
 import type { Binding, Linker, Links } from './linker.ts'
-import { ModuleContext } from './module-context.ts'
-import type { Getter, ModuleLoader } from './module-context.ts'
+import { ModuleContext, type Getter, type ModuleLoader } from './module-context.ts'
 import type { ModuleFile } from './module-files.ts'
 
 type Exports = Readonly<Record<string, unknown>>

@@ -3,8 +3,7 @@ import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { attempt } from '../../../src/base/attempt.ts'
 import { CONTEXT } from './body-rewriter.ts'
-import { readText } from './package-scope.ts'
-import type { PackageScope } from './package-scope.ts'
+import { readText, type PackageScope } from './package-scope.ts'
 
 /** Loading these packages has no side effects, and their importers rarely use them. */
 const DEFERRED_PACKAGES = new Set(['ajv', 'ajv-draft-04', 'avsc', 'mnemonist'])

@@ -13,13 +13,10 @@ import { isDeferred, patchSource } from './known-packages.ts'
 import { transformCommonJs, transformEsModule } from './module-transform.ts'
 import type { ModuleInterface, Transformed } from './module-transform.ts'
 import type { NodeCommand } from './node-command.ts'
-import { findPackage, isDependency, readText } from './package-scope.ts'
-import type { PackageScope } from './package-scope.ts'
-import { Resolver } from './resolver.ts'
-import type { RequestKind } from './resolver.ts'
+import { findPackage, isDependency, readText, type PackageScope } from './package-scope.ts'
+import { Resolver, type RequestKind } from './resolver.ts'
 import { SourceLocator } from './source-locator.ts'
-import { isTypeScript } from './typescript-project.ts'
-import type { TypeScriptProject } from './typescript-project.ts'
+import { isTypeScript, type TypeScriptProject } from './typescript-project.ts'
 
 export interface Script {
   readonly source: string

@@ -14,8 +14,8 @@ import {
   object,
   plainObject,
   string,
+  type Infer,
 } from '../../../src/base/value-schema.ts'
-import type { Infer } from '../../../src/base/value-schema.ts'
 
 /** `params` is required if any parameter is. */
 export type WithParams<K extends FaultKind> =

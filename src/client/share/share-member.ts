@@ -11,8 +11,8 @@ import {
   HeartbeatMember,
   JOIN_EPOCH,
   LEAVE_EPOCH,
+  type Heartbeat,
 } from '../consumer/heartbeat-member.ts'
-import type { Heartbeat } from '../consumer/heartbeat-member.ts'
 
 export type ShareAssignment = NonNullable<
   ShareGroupHeartbeatResponse['assignment']
