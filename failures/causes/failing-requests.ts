@@ -8,11 +8,11 @@ interface Failure extends RequestFailure {
   readonly running: readonly ClientState[]
 }
 
-interface Row extends Rule<Failure, 'stale-leader' | 'failing-requests'> {
+export interface FailingRequestsRule extends Rule<Failure, 'stale-leader' | 'failing-requests'> {
   readonly text: (failure: Failure) => string
 }
 
-export const FAILING_REQUESTS: readonly Row[] = [
+export const FAILING_REQUESTS: readonly FailingRequestsRule[] = [
   {
     cause: 'stale-leader',
     needs: [isSenderWaiting, isMisdirected],

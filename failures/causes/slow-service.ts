@@ -69,7 +69,7 @@ export interface Limit {
 }
 
 type When = RuleCondition<SlowService>
-interface Row extends Rule<SlowService, LimitCause> {
+export interface SlowServiceRule extends Rule<SlowService, LimitCause> {
   readonly describe: (service: SlowService) => string
   readonly remedy: string
 }
@@ -139,7 +139,7 @@ const percent = (share: number): string => `${Math.round(100 * Math.min(1, share
 const timeIn = ({ share }: Wait): string => `${percent(share)} of the time`
 const recordsPer = ({ perRecord }: Wait): number => Math.round(1 / perRecord)
 
-export const SLOW_SERVICE: readonly Row[] = [
+export const SLOW_SERVICE: readonly SlowServiceRule[] = [
   {
     cause: 'benchmark',
     needs: [hasOwnLimit],

@@ -41,14 +41,14 @@ interface Replica {
 
 type Facts = ReturnType<typeof examine>
 
-interface Row extends Rule<
+export interface StalledPartitionRule extends Rule<
   Facts,
   'offline-partition' | 'small-isr' | 'stuck-follower' | 'unreachable-leader'
 > {
   readonly text: (facts: Facts) => string
 }
 
-export const STALLED_PARTITION: readonly Row[] = [
+export const STALLED_PARTITION: readonly StalledPartitionRule[] = [
   { cause: 'offline-partition', needs: ['isLeaderless'], text: describeElection },
   { cause: 'offline-partition', needs: ['isLeaderDown'], text: describeFailover },
   {
@@ -88,7 +88,7 @@ export const STALLED_PARTITION: readonly Row[] = [
 export function findStall(
   partition: Partition,
   cluster: StalledCluster,
-): { readonly row: Row; readonly text: string } | undefined {
+): { readonly row: StalledPartitionRule; readonly text: string } | undefined {
   if (isHealthy(partition, cluster) || continuesUnaware(partition, cluster)) return undefined
 
   const facts = examine(partition, cluster)

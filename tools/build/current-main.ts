@@ -20,7 +20,7 @@ const SOURCES = [
   'cli',
   'tools/build',
 ]
-const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json']
+const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.build.json']
 /** The build writes this file last. */
 export const NOTICES: string = join(DIST, 'THIRD-PARTY-NOTICES.txt')
 
