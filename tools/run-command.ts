@@ -9,9 +9,11 @@ import {
   SOURCE_MAIN,
 } from './build/current-main.ts'
 import { DIST } from './build/manifest.ts'
-import { ensureDashboard } from './build/on-demand.ts'
+import { ensureBundle, ensureDashboard } from './build/on-demand.ts'
 
 const words = process.argv.slice(2)
+
+ensureBundle()
 
 const hasPage = words[0] === 'demo' || words.some((word) => /^--(html|dashboard)/.test(word))
 if (hasPage) ensureDashboard()

@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { argv, env } from 'node:process'
 import { BUILT_PROGRAMS_VARIABLE } from '../../src/real/program-url.ts'
@@ -45,6 +45,11 @@ export function speedUpProcesses(): void {
 /** Makes the sources start their child processes from `dist`. */
 export function useBuiltPrograms(): void {
   env[BUILT_PROGRAMS_VARIABLE] = '1'
+}
+
+/** Each kind of build writes one of these files last, so an interrupted build does not count. */
+export function hasBundle(): boolean {
+  return existsSync(PLAIN_BUNDLE_STAMP) || existsSync(NOTICES)
 }
 
 /** Whether `dist` is complete and newer than every source. */

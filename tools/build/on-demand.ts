@@ -1,7 +1,7 @@
 // A clone has no build after `npm ci`. Commands and tools build the part that they need.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { isBuildCurrent, isNewerThanSources } from './current-main.ts'
+import { hasBundle, isBuildCurrent, isNewerThanSources } from './current-main.ts'
 import { DIST, ROOT } from './manifest.ts'
 
 /** Brings `dist` up to date, apart from the declarations. */
@@ -15,9 +15,18 @@ export function ensureDashboard(): void {
   if (!isNewerThanSources(lastAsset)) runBuild('the dashboard', 'tools/build/dashboard.ts')
 }
 
-/** Leaves standard output to the command, which may print JSON. */
+/** Writes the plain bundle, unless `dist` has a bundle of any age. */
+export function ensureBundle(): void {
+  if (!hasBundle()) runScript('tools/build/plain-bundle.ts')
+}
+
 function runBuild(description: string, script: string, ...args: readonly string[]): void {
   process.stderr.write(`Building ${description}...\n`)
+  runScript(script, ...args)
+}
+
+/** Leaves standard output to the command, which may print JSON. */
+function runScript(script: string, ...args: readonly string[]): void {
   execFileSync(process.execPath, [join(ROOT, script), ...args], {
     stdio: ['ignore', process.stderr, process.stderr],
   })

@@ -1,20 +1,14 @@
 // Runs before a `kafkette` command in a clone. If there is no build, it bundles the sources without
 // the start-up passes, the dashboard or the declarations. That is quicker than stripping types in
 // every broker process, and it lets a user's files import `kafkette`.
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { NOTICES, PLAIN_BUNDLE_STAMP } from './current-main.ts'
+import { hasBundle, PLAIN_BUNDLE_STAMP } from './current-main.ts'
 import { copyDataFiles } from './data-files.ts'
 import { tryLockDist } from './dist-lock.ts'
 import { DIST, writeOutput } from './manifest.ts'
 
 // Only one of several concurrent commands gets the lock. The others run the sources.
-const hasLock = tryLockDist()
-
-// Each kind of build writes one of these files last, so an interrupted build starts again.
-const isBuilt = existsSync(PLAIN_BUNDLE_STAMP) || existsSync(NOTICES)
-
-if (hasLock && !isBuilt) {
+if (tryLockDist() && !hasBundle()) {
   const { bundleSources } = await import('./bundle.ts')
   const { writeCommonJsEntries } = await import('./commonjs-entries.ts')
   const { writeLibraries } = await import('./libraries.ts')
