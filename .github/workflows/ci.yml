@@ -15,7 +15,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # .ci/run names the steps of both lists, so a new step gets a job without a change to this file.
+  # tools/ci/steps.ts has the steps of both lists, so a new step gets a job without a change to this file.
   plan:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
@@ -25,11 +25,17 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
       - id: list
         shell: bash
         run: |
-          names=$(.ci/run --list | sed -nE 's/^(Default|Additional) steps: //p' | xargs | sed 's/ /","/g')
-          echo "steps=[\"$names\"]" >>"$GITHUB_OUTPUT"
+          node --input-type=module >>"$GITHUB_OUTPUT" <<'EOF'
+          import { listNames, listSteps } from './tools/ci/pipeline.ts'
+          import { PIPELINE } from './tools/ci/steps.ts'
+          console.log('steps=' + JSON.stringify(listNames(listSteps(PIPELINE))))
+          EOF
 
   linux:
     name: ${{ matrix.step }}

@@ -1,0 +1,67 @@
+// The Debian and conda packages of CI, and the commands that install the missing ones.
+
+/** Each key names packages, and its command succeeds if the machine does not need them. */
+type DebianPackages = Readonly<Record<string, string>>
+
+interface CondaEnvironment {
+  readonly packages: string
+  readonly program: string
+  /** Whether a program of that name on the PATH makes the environment unnecessary. */
+  readonly acceptsSystemProgram: boolean
+}
+
+export const SYSTEM_PACKAGES: DebianPackages = {
+  'openjdk-17-jdk-headless': 'command -v javac',
+  // The PATH begins with the run's own wrapper of Maven.
+  maven: 'PATH=${PATH#*:} command -v mvn',
+  'python3-venv': 'python3 -c "import ensurepip"',
+  'python3-pip': 'python3 -c "import pip"',
+  'gcc libc6-dev': 'command -v gcc',
+  procps: 'command -v ps',
+  curl: 'command -v curl',
+  'chromium-headless-shell fonts-dejavu-core': 'command -v chromium-headless-shell',
+  postgresql: 'test -x "$(pg_config --bindir)/postgres"',
+}
+
+export const MORE_SYSTEM_PACKAGES: DebianPackages = {
+  prometheus: 'command -v prometheus',
+  'mariadb-server': 'command -v mariadb-install-db',
+  'redis-server': 'command -v redis-server',
+  'g++': 'command -v g++',
+  make: 'command -v make',
+  'qemu-user': 'command -v qemu-aarch64',
+  'libc6-arm64-cross libstdc++6-arm64-cross': 'test -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6',
+}
+
+export const CONDA_ENVIRONMENTS: Readonly<Record<string, CondaEnvironment>> = {
+  // Debian's Go is too old, and it has no PowerShell.
+  go: { packages: 'go=1.26', program: 'go', acceptsSystemProgram: true },
+  powershell: { packages: 'powershell=7', program: 'pwsh', acceptsSystemProgram: true },
+  // Debian's jq rounds large integers, and its default awk is mawk.
+  'shell-tools': { packages: 'jq=1.8.2 gawk=5', program: 'jq', acceptsSystemProgram: false },
+  // Debian's package also installs the engine.
+  'docker-client': { packages: 'docker-cli', program: 'docker', acceptsSystemProgram: true },
+}
+
+/** Has a directory for each conda environment, and one for Python's. */
+export const CACHE = '$PWD/node_modules/.cache'
+
+export function installFromDebian(packages: DebianPackages): string {
+  const checks = Object.entries(packages).map(
+    ([names, check]) => `{ ${check}; } &>/dev/null || missing+=(${names})`,
+  )
+
+  return `missing=()
+    ${checks.join('\n')}
+    ((\${#missing[@]} > 0)) || exit 0
+    apt-get update
+    DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "\${missing[@]}"`
+}
+
+export function installFromConda(name: string, environment: CondaEnvironment): string {
+  const { packages, program, acceptsSystemProgram } = environment
+  const path = `${CACHE}/${name}/bin${acceptsSystemProgram ? ':$PATH' : ''}`
+
+  return `PATH=${path} command -v ${program} >/dev/null ||
+    micromamba create --yes --quiet --prefix "${CACHE}/${name}" --channel conda-forge ${packages}`
+}
