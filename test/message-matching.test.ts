@@ -37,6 +37,7 @@ const THIRD_PARTY: Exceptions = {
   'connectors/datagen/schema-generator.ts': [1, "the position in V8's JSON error"],
   'connectors/debezium/mysql/binlog/binlog-dump.ts': [1, 'MySQL has one code for many causes'],
   'connectors/jdbc/dialects/oracle-dialect.ts': [1, "the codes in Oracle's message"],
+  'fixture/launch/servers/database-servers.ts': [2, 'the logs of PostgreSQL and MySQL'],
   'fixture/connect/connect-workers.ts': [3, "Connect's REST API has one status for all conflicts"],
   'fixture/connect/java/java-worker.ts': [1, "a Java worker's log"],
   'fixture/control/msgpack-body.ts': [1, "V8's stack overflow"],

@@ -18,8 +18,8 @@ const NETWORK_CALLS = [
 ]
 
 const EXCEPTIONS = {
-  'fixture/dashboard/login-page.ts': 'runs in a browser',
   'fixture/brokers/broker-child.ts': 'opens a pipe',
+  'fixture/dashboard/login-page.ts': 'runs in a browser',
   'fixture/test-failures/vitest-setup-file.ts': 'only loads node:http',
   'scenarios/chaos/connect/systems/storage-systems.ts': "reads a connector's external system",
   'scenarios/chaos/faults/schedule-2.ts': 'has its own function named fetch',

@@ -1,11 +1,16 @@
-// Runs a tier of the test suite: node tools/tests/main.ts SCRIPT [PATH...] [VITEST OPTION...]
+// Runs a tier of the test suite: node tools/tests/main.ts SCRIPT [PART | PATH...] [VITEST OPTION...]
 import { globSync } from 'node:fs'
 import { sep } from 'node:path'
 import { parseCLI, startVitest } from 'vitest/node'
+import { findPart, listTestFolders } from '../parts/parts.ts'
 import { LONG_TAG, mayHaveLongTests, TIERS, type Tier } from './tiers.ts'
 
 const [script, ...args] = process.argv.slice(2)
-const { filter: paths, options: parsed } = parseCLI(['vitest', 'run', ...args])
+const { filter: filters, options: parsed } = parseCLI(['vitest', 'run', ...args])
+const paths = filters.flatMap((filter) => {
+  const part = findPart(filter)
+  return part === undefined ? [filter] : listTestFolders(part)
+})
 
 // As in vitest's own CLI, --exclude adds to the config, and FILE:LINE selects one test.
 const { exclude = [], ...others } = parsed
@@ -15,8 +20,9 @@ const options = {
   includeTaskLocation: paths.some((path) => path.includes(':')),
 }
 
-// `npm test -- PATH` runs every test under that path, whatever its tier.
-const isEveryTier = script === 'test:all' || (script === 'test' && paths.length > 0)
+// `npm test -- PATH` runs every test under that path, whatever its tier. A part keeps the tier.
+const hasPath = filters.some((filter) => findPart(filter) === undefined)
+const isEveryTier = script === 'test:all' || (script === 'test' && hasPath)
 
 // parseCLI has already printed the help.
 if (!('help' in options)) {

@@ -22,6 +22,25 @@ it.each([
   expect(stdout.split('\n').at(-2)).toBe(`${tests.length} passed, 0 failed, 0 skipped`)
 })
 
+it.each([
+  ['test connect', ['unit', 'smoke']],
+  ['test connect/', ['unit', 'smoke']],
+  ['test:system connect', ['system']],
+])('%s runs the tests of that part in its tier', async (line, tests) => {
+  const { code, stdout } = await runSampleSuite(
+    {
+      'test/unit/connect/a.test.ts': `it('a', () => console.log('ran unit'))`,
+      'test/smoke/connect/a.test.ts': `it('a', () => console.log('ran smoke'))`,
+      'test/system/connect/a.test.ts': `it('a', () => console.log('ran system'))`,
+      'test/unit/connectors/a.test.ts': `it('a', () => console.log('ran connectors'))`,
+    },
+    ...line.split(' '),
+  )
+
+  expect(code).toBe(0)
+  expect(new Set(stdout.match(/(?<=^ran )\w+/gm))).toEqual(new Set(tests))
+})
+
 it('fails if the tier has no test under the given path', async () => {
   const files = { 'test/unit/short.test.ts': `it('short', () => {})` }
   const { code, stdout } = await runSampleSuite(files, 'test:sim', 'test/unit/short.test.ts')

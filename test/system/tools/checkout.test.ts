@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { ROOT } from '../../tools/build/manifest.ts'
-import { listFiles } from '../support/repository-files.ts'
+import { ROOT } from '../../../tools/build/manifest.ts'
+import { listFiles } from '../../support/repository-files.ts'
 
 /** Windows allows 259 characters by default, which include the clone's own path. */
 const MAX_PATH_LENGTH = 120
