@@ -1,33 +1,79 @@
 import { once } from 'node:events'
-import { request, type IncomingMessage } from 'node:http'
+import { request, type IncomingMessage, type RequestOptions } from 'node:http'
+import type { Socket } from 'node:net'
+import { duplexPair, type Duplex } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { packTar } from 'modern-tar'
 import { expect, onTestFinished } from 'vitest'
 import { createEngine } from '../../../cli/compose/run-containers.ts'
+import { serveEngine } from '../../../containers/docker/engine-api.ts'
 import { EngineSocket } from '../../../containers/docker/engine-socket.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 
+export const IMAGE = 'confluentinc/cp-kafka:7.5.0'
+/** The command of a container that runs until it is stopped, without a server. */
+export const IDLE = { Cmd: ['sleep', 'infinity'] }
+
 /** Serves an engine in this process until the test finishes, and returns a client of its Docker API. */
 export async function startDocker() {
+  const { engine, printed } = testEngine()
+  const socket = new EngineSocket(async () => engine)
+  await socket.listen()
+  onTestFinished(() => socket.close())
+
+  return { engine, socket, printed, ...dockerClient({ socketPath: socket.path, agent: false }) }
+}
+
+/** Like `startDocker`, without a socket. Its containers must not publish a port. */
+export async function startOfflineDocker() {
+  const { engine, printed } = offlineEngine()
+  const serve = await serveEngine(engine)
+
+  function connect(): Duplex {
+    const [client, server] = duplexPair()
+    client.once('close', () => server.destroy())
+    onTestFinished(() => void client.destroy())
+    serve(server as Socket)
+    return client
+  }
+
+  return { engine, printed, connect, ...dockerClient({ createConnection: connect }) }
+}
+
+/** No server of this engine starts, because by default its plan waits for a port until it is killed. */
+export function offlineEngine(findPort = () => new Promise<number>(() => undefined)) {
+  const { engine, printed } = testEngine()
+  Object.assign(engine.options, { findPort })
+  return { engine, printed }
+}
+
+/** An engine that stops when the test finishes, and the lines that it has printed for the user. */
+function testEngine() {
   const scratch = temporaryDirectory()
   const engine = createEngine({}, scratch)
   const printed: string[] = []
   Object.assign(engine.options, { print: (_: string, line: string) => printed.push(line) })
-
-  const socket = new EngineSocket(async () => engine)
-  await socket.listen()
   onTestFinished(async () => {
-    socket.close()
     await engine.stop()
     removeDirectory(scratch)
   })
 
-  async function call(route: string, body?: object) {
+  return { engine, printed }
+}
+
+function dockerClient(connection: RequestOptions) {
+  /** Resolves when the headers of the response have arrived. */
+  async function open(route: string, body?: object): Promise<IncomingMessage> {
     const [method, path] = route.split(' ')
-    const sent = request({ socketPath: socket.path, method, path: `/v1.44${path}`, agent: false })
+    const sent = request({ ...connection, method, path: `/v1.44${path}` })
     sent.on('error', () => undefined).end(body instanceof Uint8Array ? body : JSON.stringify(body))
 
     const [response] = (await once(sent, 'response')) as [IncomingMessage]
+    return response
+  }
+
+  async function call(route: string, body?: object) {
+    const response = await open(route, body)
     const text = String(await buffer(response))
     const isJson = response.headers['content-type'] === 'application/json'
     return { status: response.statusCode, text, json: isJson ? JSON.parse(text) : null }
@@ -62,7 +108,7 @@ export async function startDocker() {
   const portOf = async (name: string, port: number) =>
     Number((await inspect(name)).NetworkSettings.Ports[`${port}/tcp`][0].HostPort)
 
-  return { engine, socket, printed, call, run, exec, upload, logs, inspect, portOf }
+  return { open, call, run, exec, upload, logs, inspect, portOf }
 }
 
 /** The fields of a container that joins a network and publishes ports. */

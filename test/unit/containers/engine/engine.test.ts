@@ -1,0 +1,241 @@
+import { existsSync, mkdirSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
+import { describe, expect, it } from 'vitest'
+import { ContainerLog } from '../../../../containers/engine/container-log.ts'
+import { directoryOf } from '../../../../containers/engine/server-launch.ts'
+import type { ContainerSpec } from '../../../../containers/model/container-spec.ts'
+import type { Cluster } from '../../../../fixture/index.ts'
+import { IMAGE, offlineEngine } from '../../../support/compose/docker-client.ts'
+import { kraftService, REGISTRY_AND_CONNECT } from '../../../support/compose/project-folder.ts'
+import { logOf, optionsOf, plainProject, runScript } from './plain-containers.ts'
+
+const SCRIPT = { command: ['sh', '-c', 'true'] }
+
+describe('a new container', () => {
+  it.each<[string, Partial<ContainerSpec>]>([
+    ['zookeeper:3.8', {}],
+    ['registry.example.com/team/kafka', SCRIPT],
+    ['team/kafka', { command: ['/bin/bash', 'start.sh'] }],
+    ['team/kafka', { environment: { KAFKA_PROCESS_ROLES: 'broker' } }],
+  ])('may have the image %s with %j', (image, fields) => {
+    const { engine } = offlineEngine()
+    const container = engine.create(optionsOf('kafka', { image, ...fields }))
+
+    expect(engine).toMatchObject({
+      containers: [container],
+      createdCount: 1,
+      rejections: new Set(),
+    })
+  })
+
+  it.each<[string, Partial<ContainerSpec>]>([
+    ['team/kafka', {}],
+    ['team/kafka', { command: ['publish'] }],
+    ['postgres:16', SCRIPT],
+    ['registry.example.com/alpine', SCRIPT],
+    ['kafka:5000/tools/alpine:3', SCRIPT],
+  ])('fails the command with the image %s and %j', (image, fields) => {
+    const { engine } = offlineEngine()
+
+    expect(() => engine.create(optionsOf('kafka', { image, ...fields }))).toThrow(
+      `Cannot run ${image}: `,
+    )
+    expect(engine).toMatchObject({ containers: [], createdCount: 0 })
+    expect([...engine.rejections]).toEqual([expect.stringContaining(`${image}: `)])
+  })
+
+  it('needs a name that no other container has, even a stopped one', async () => {
+    const { engine } = offlineEngine()
+    const first = engine.create(optionsOf('kafka'))
+    expect(() => engine.create(optionsOf('kafka'))).toThrow('"/kafka" is already in use')
+
+    await engine.remove(first)
+    expect(engine.create(optionsOf('kafka')).spec.name).toBe('kafka')
+  })
+
+  it('needs no name', () => {
+    const { engine } = offlineEngine()
+    engine.create(optionsOf(''))
+    engine.create(optionsOf(''))
+
+    expect(engine.containers).toHaveLength(2)
+  })
+
+  it('is rejected after the command has ended', async () => {
+    const { engine } = offlineEngine()
+    await engine.stop()
+
+    expect(() => engine.create(optionsOf('kafka'))).toThrow('The command has ended')
+  })
+})
+
+describe('a reference to a container', () => {
+  function find(reference: string, ids: Record<string, string>): string {
+    const { engine } = offlineEngine()
+    for (const [name, id] of Object.entries(ids))
+      Object.assign(engine.create(optionsOf(name)), { id })
+    return engine.find(reference).spec.name
+  }
+
+  const IDS = { kafka: 'abc1', connect: 'abd2', abc: 'fff3' }
+
+  it.each([
+    ['kafka', 'kafka'],
+    ['/kafka', 'kafka'],
+    ['abd2', 'connect'],
+    ['abd', 'connect'],
+    ['abc', 'abc'],
+  ])('"%s" means %s', (reference, name) => {
+    expect(find(reference, IDS)).toBe(name)
+  })
+
+  it.each(['ab', 'kaf', 'bd2'])('"%s" is ambiguous or unknown', (reference) => {
+    expect(() => find(reference, IDS)).toThrow(`No such container: ${reference}`)
+  })
+
+  it('must not be empty, even if there is only one container', () => {
+    expect(() => find('', { kafka: 'abc1' })).toThrow('No such container')
+  })
+})
+
+describe('a removal', () => {
+  it('kills the container and deletes its data', async () => {
+    const { engine } = offlineEngine()
+    const { container, exit } = await runScript(engine, 'sleep infinity')
+    mkdirSync(directoryOf(container, engine))
+
+    await engine.remove(container)
+
+    expect(await exit).toBe(137)
+    expect(engine.containers).toEqual([])
+    expect(existsSync(directoryOf(container, engine))).toBe(false)
+  })
+
+  it.each([true, false])(
+    'follows an exit, but not a restart, with removesOnExit: %s',
+    async (removesOnExit) => {
+      const { engine } = offlineEngine()
+      const { container } = await runScript(engine, 'sleep infinity', {}, { removesOnExit })
+
+      await container.restart(0)
+      await setImmediate()
+      expect(engine.containers).toEqual([container])
+
+      await container.stop(0)
+      await setImmediate()
+      expect(engine.containers).toEqual(removesOnExit ? [] : [container])
+    },
+  )
+})
+
+describe('a Compose project', () => {
+  async function adopt() {
+    const { engine } = offlineEngine()
+    const project = await plainProject({
+      kafka: kraftService(9092),
+      registry: { ...REGISTRY_AND_CONNECT.registry, container_name: 'schemas' },
+      connect: REGISTRY_AND_CONNECT.connect,
+      tools: { image: IMAGE, command: ['sleep', 'infinity'] },
+      spare: kraftService(9094, {}, { profiles: ['spare'] }),
+      database: { image: 'postgres:16' },
+    })
+    await engine.adopt(project, () => new ContainerLog())
+    return { engine, project }
+  }
+
+  it('has a running container for each selected Kafka service, under the name that Compose gives it', async () => {
+    const { engine, project } = await adopt()
+
+    expect(engine.containers.map(({ spec, status }) => `${spec.name} ${status}`).sort()).toEqual([
+      'schemas running',
+      'shop-connect-1 running',
+      'shop-kafka-1 running',
+      'shop-tools-1 running',
+    ])
+    expect(engine.find('schemas').options).toMatchObject({
+      networks: ['shop_default'],
+      labels: { 'com.docker.compose.project': 'shop', 'com.docker.compose.service': 'registry' },
+    })
+    expect([project.calls, engine.createdCount]).toEqual([[], 0])
+  })
+
+  it.each([
+    ['shop-kafka-1', 'kafka', 'Kafka Server started'],
+    ['shop-connect-1', 'connect', 'Kafka Connect started'],
+    ['schemas', 'registry', 'Server started, listening for requests'],
+  ])(
+    'restarts only the server of %s, which logs again that it is ready',
+    async (name, service, line) => {
+      const { engine, project } = await adopt()
+      await engine.find(name).restart(0)
+
+      expect(project.calls).toEqual([`kill ${service}`, `restart ${service}`])
+      expect(logOf(engine.find(name)).split(line)).toHaveLength(3)
+    },
+  )
+
+  it("outlasts the engine, which removes only the tests' own containers", async () => {
+    const { engine, project } = await adopt()
+    const adopted = engine.containers
+    engine.create(optionsOf('own'))
+
+    await engine.stop()
+
+    expect(engine.containers).toEqual(adopted)
+    expect(project.calls).toEqual([])
+  })
+})
+
+it("serves a fixture's cluster on the ports of Testcontainers' modules, and on its own", async () => {
+  const { engine } = offlineEngine()
+  await engine.adoptCluster(
+    { brokers: [{ port: 20_001 }, { port: 20_002 }] } as unknown as Cluster,
+    IMAGE,
+  )
+
+  const { status, options } = engine.find('kafka')
+  const destinations = [...options.destinations!].map(([port, destination]) => [
+    port,
+    'address' in destination ? destination.address.port : destination.kind,
+  ])
+
+  expect(status).toBe('running')
+  expect(Object.fromEntries(destinations)).toEqual({
+    2181: 'zookeeper',
+    9092: 20_001,
+    9093: 20_001,
+    20_001: 20_001,
+    20_002: 20_002,
+  })
+})
+
+describe('the engine', () => {
+  it('prints a line once for each image', () => {
+    const { engine, printed } = offlineEngine()
+    for (const name of ['one', 'two']) engine.tell(engine.create(optionsOf(name)), 'first')
+    engine.tell(IMAGE, 'second')
+    engine.tell('zookeeper', 'second')
+
+    expect(printed).toEqual(['first', 'second', 'second'])
+  })
+
+  it('names a rejected image without the default registry', () => {
+    const { engine, printed } = offlineEngine()
+
+    expect(engine.rejectImage('docker.io/library/nginx').message).toMatch(
+      /^Cannot run nginx: Kafkette runs only/,
+    )
+    expect(printed).toEqual([expect.stringMatching(/^error: Kafkette runs only/)])
+  })
+
+  it('keeps the last ten clusters for the diagnosis', () => {
+    const { engine } = offlineEngine()
+    const clusters = Array.from({ length: 11 }, (_, seed) => ({ seed }) as Cluster)
+
+    engine.addClusters(clusters.slice(0, 10))
+    expect(engine.clusters).toEqual(clusters.slice(0, 10))
+
+    engine.addClusters(clusters.slice(10))
+    expect(engine.clusters).toEqual(clusters.slice(1))
+  })
+})
