@@ -7,6 +7,7 @@ import {
   type History,
 } from '../../../../scenarios/chaos/history/history.ts'
 import type { Item } from '../../../../scenarios/chaos/record-id.ts'
+import type { SinkExpectation } from '../../../../scenarios/chaos/scenario.ts'
 import type { Rules, Run } from '../../../../scenarios/chaos/verdict/rules.ts'
 import { Target } from '../../../../scenarios/chaos/verdict/target.ts'
 import { topicPartitionKey } from '../../../../src/base/topic-partition.ts'
@@ -18,6 +19,8 @@ export const PENDING = { error: null, isDelivered: false }
 export const NOT_LEADER = { error: 'NOT_LEADER_OR_FOLLOWER' }
 export const RELAY = new Target({ output: 'out', guarantee: 'ordered' })
 
+export const sinkOf = (sink: SinkExpectation['sink']) =>
+  new Target({ sink, guarantee: 'at-least-once' })
 export const range = (length: number) => Array.from({ length }, (_, index) => index)
 export const item = (place: typeof IN, offset: number, key: number, value = 0): Item => ({
   ...place,
