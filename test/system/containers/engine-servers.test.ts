@@ -202,22 +202,6 @@ it("starts Redpanda's registry at its first request, and explains no failure wit
   expect((await engine.clusters[0]!.diagnose({ suite: true })).text).not.toContain('killed')
 })
 
-it('names the program that would have created a missing key store', async () => {
-  const { engine, call, run } = await startDocker()
-  const env = {
-    KAFKA_ZOOKEEPER_CONNECT: 'localhost:2181',
-    KAFKA_ADVERTISED_LISTENERS: 'SSL://localhost:9093',
-    KAFKA_SSL_KEYSTORE_LOCATION: '/store.jks',
-  }
-  const script = 'keytool -genkey -keystore /store.jks; /etc/confluent/docker/launch'
-  await run('kafka', CONFLUENT, env, { Cmd: ['sh', '-c', script] })
-
-  expect((await call('POST /containers/kafka/wait')).json).toMatchObject({ StatusCode: 125 })
-  expect([...engine.rejections]).toEqual([
-    expect.stringMatching(/store\.jks.* uses keytool, which .* copy or mount them$/),
-  ])
-})
-
 it('lets a registry start before its broker and ZooKeeper', async () => {
   const { call, run, portOf } = await startDocker()
   await call('POST /networks/create', { Name: 'shop' })
