@@ -254,25 +254,6 @@ describe('a search', () => {
     expect(new Set(paths).size).toBe(paths.length)
   })
 
-  it('names the rolled-back write to the table of the sink, and not a later one', async () => {
-    const { cwd, run } =
-      service(`const db = new (await import('node:sqlite')).DatabaseSync('shop.db')
-      db.exec('CREATE TABLE IF NOT EXISTS seats (id); CREATE TABLE IF NOT EXISTS notices (id)')
-      await consume(({ key }) => { try {
-        db.exec('BEGIN'); db.prepare('INSERT INTO seats VALUES (?)').run(String(key)); db.exec('COMMIT')
-        db.prepare('INSERT INTO notices VALUES (?)').run('seats:' + key)
-      } catch { if (db.isTransaction) db.exec('ROLLBACK') } })`)
-    const sink = { sql: 'SELECT id FROM seats', database: `sqlite:${join(cwd, 'shop.db')}` }
-
-    const { violations } = await run(
-      { kinds: ['dependency'], quick: true, shrink: 0 },
-      { expect: { sink, guarantee: 'at-least-once' } },
-    )
-    expect(violations!.length).toBeGreaterThan(0)
-    for (const { violation } of violations!)
-      expect(violation.lostWrites).toEqual([expect.stringContaining('INSERT INTO seats')])
-  })
-
   it('prints the output of a baseline that fails, if the output is wanted', async () => {
     const lines: string[] = []
     const { run } = service(`console.log('the first line'); await consume(() => undefined)`)

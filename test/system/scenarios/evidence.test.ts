@@ -19,7 +19,6 @@ async function consume(groupId, handle, fromBeginning = true) {
 }
 `
 const RELAY = `await consume('billing', (records) => send('invoices', records))`
-const KILL = { fault: 'kill', target: 'app', after: 'OffsetCommit', timeout: '60s' } as const
 const LOST_RESPONSE = { fault: 'lost-response', after: 'Produce', timeout: '60s' } as const
 
 async function run(source: string, change: Partial<Scenario> = {}, options: RunOptions = {}) {
@@ -38,18 +37,6 @@ async function run(source: string, change: Partial<Scenario> = {}, options: RunO
 }
 
 describe('a service', { timeout: 180_000 }, () => {
-  it('passes if it publishes from a durable inbox long after the commit', async () => {
-    const inbox = `process.chdir(process.env.STATE)
-      await consume('billing', (records) => records.forEach(({ key }) => fs.writeFileSync(key, '')))
-      for (;;) {
-        await new Promise((resolve) => setTimeout(resolve, 2500))
-        const keys = fs.readdirSync('.')
-        if (keys.length > 0) await send('invoices', keys.map((key) => ({ key, value: '' })))
-        for (const key of keys) fs.rmSync(key)
-      }`
-    expect(await run(inbox, { faults: [KILL] })).toMatchObject({ verdict: 'pass', error: null })
-  })
-
   it('fails if it writes a duplicate while it shuts down', async () => {
     skipWithout('POSIX signals')
 

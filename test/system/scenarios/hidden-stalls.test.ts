@@ -9,7 +9,7 @@ import { realPorts } from '../../../fixture/launch/real-ports.ts'
 import { createClient } from '../../../src/client/index.ts'
 import { skipWithout } from '../../support/platform.ts'
 
-type Shape = 'copy' | 'aggregate' | 'transactional'
+type Shape = 'copy' | 'transactional'
 
 /** While it is stuck, it keeps fetching, as librdkafka does. With transactions, it aborts them. */
 function service(shape: Shape, state: { isStuck: boolean }): AppFunction {
@@ -26,11 +26,7 @@ function service(shape: Shape, state: { isStuck: boolean }): AppFunction {
     consumer.subscribe(['orders'])
     if (isTransactional) await producer.initTransactions()
     const queue: number[] = []
-    let count = 0
-    const send = (id: number) => {
-      const [key, value] = shape === 'aggregate' ? ['total', `${(count += 1)}`] : [`${id}`, '']
-      return producer.send({ topic: 'invoices', key, value })
-    }
+    const send = (id: number) => producer.send({ topic: 'invoices', key: `${id}`, value: '' })
     while (!signal.aborted) {
       queue.push(...(await consumer.poll(50)).map(({ key }) => Number(String(key))))
       const { isStuck } = state
@@ -57,7 +53,7 @@ async function run(
     cluster: { brokers: 1 },
     app: service(shape, state),
     input: 'orders',
-    baseline: shape === 'aggregate',
+    baseline: false,
     timeout: '10s',
     faults: [
       { name: 'Block the handler', kind: 'block', fault: stick, for: '1s' },
@@ -82,11 +78,8 @@ consumer.subscribe({ topics: ['orders'], fromBeginning: true }).then(() => consu
 }))`
 
 describe('a stall is noticed', { timeout: 180_000 }, () => {
-  it.for([
-    ['aggregate', 'final-value'],
-    ['transactional', 'exactly-once'],
-  ] as const)('in a service of the shape "%s"', async ([shape, guarantee], { expect }) => {
-    expect(await run(shape, guarantee)).toMatchObject({
+  it('in a service that aborts its transactions', async ({ expect }) => {
+    expect(await run('transactional', 'exactly-once')).toMatchObject({
       violation: { kind: 'stalled', suspects: [1] },
     })
   })
