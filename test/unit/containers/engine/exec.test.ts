@@ -1,5 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module'
-import timers, { setImmediate } from 'node:timers/promises'
+import timers from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ContainerLog } from '../../../../containers/engine/container-log.ts'
 import type { Container, HealthCheck } from '../../../../containers/engine/container.ts'
@@ -74,32 +74,22 @@ describe('an exec', () => {
   })
 
   it.each([
-    [true, 'container'],
-    [true, 'client'],
-    [false, 'container'],
-    [false, 'client'],
-  ])('that blocks (for ever: %s) is killed with its %s', async (isEndless, ended) => {
-    const { engine, container, execute } = await startTools()
-    const started = Promise.withResolvers<void>()
-    const announce = async () => {
-      started.resolve()
-      return { exitCode: 0 }
-    }
-    Object.assign(engine.options, { programs: async () => ({ announce }) })
+    ['sleep infinity', 'container'],
+    ['sleep infinity', 'client'],
+    ['sleep 600', 'container'],
+    ['sleep 600', 'client'],
+  ])('blocks in "%s" until its %s ends', async (script, ended) => {
+    const { container, execute } = await startTools()
     const client = new AbortController()
+    const blocked = execute(script, { signal: client.signal })
 
-    const running = execute(`announce; sleep ${isEndless ? 'infinity' : 600}`, {
-      signal: client.signal,
-    })
-    await started.promise
-    // The shell yields once before each command.
-    await setImmediate()
-    await setImmediate()
+    // The shells take turns, so the first one has reached its sleep when this one ends.
+    const longer = execute('hostname; hostname; hostname')
+    expect((await Promise.race([blocked, longer])).exitCode).toBe(0)
 
     if (ended === 'client') client.abort()
     else await container.stop(0)
-
-    expect((await running).exitCode).toBe(137)
+    expect((await blocked).exitCode).toBe(137)
   })
 
   it('finds a published port in /proc/net/tcp only while a server listens on it', async () => {

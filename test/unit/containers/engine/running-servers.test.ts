@@ -80,8 +80,10 @@ describe('an address', () => {
   it.each([
     ['shop_default', 'broker'],
     ['billing', 'external'],
+    ['bridge', 'external'],
   ])('of a broker is, from the network %s, %s', async (network, kind) => {
-    const { add, from } = await runProject()
+    const { service, add, from } = await runProject()
+    service('kafka').join('bridge', [])
 
     expect(from(add('client', network)).resolve('kafka:19092').kind).toBe(kind)
   })
