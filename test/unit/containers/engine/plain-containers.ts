@@ -9,7 +9,7 @@ import { plainSpec, type ContainerSpec } from '../../../../containers/model/cont
 import type { SuperUser } from '../../../../containers/model/program.ts'
 import {
   RunningProject,
-  type RunOptions,
+  type ProjectRunOptions,
   type ServerHandle,
 } from '../../../../containers/servers/running-project.ts'
 import type { Server } from '../../../../containers/servers/servers.ts'
@@ -104,5 +104,5 @@ export class PlainProject extends RunningProject {
 
 /** A running Compose project with the name `shop`. */
 export async function plainProject(services: object): Promise<PlainProject> {
-  return new PlainProject(await plan(services), {} as RunOptions)
+  return new PlainProject(await plan(services), {} as ProjectRunOptions)
 }

@@ -4,7 +4,7 @@ import { ContainerLog } from '../../../../containers/engine/container-log.ts'
 import type { Container } from '../../../../containers/engine/container.ts'
 import { RunningServers } from '../../../../containers/engine/running-servers.ts'
 import { ZooKeeper } from '../../../../containers/engine/zookeeper.ts'
-import type { Address } from '../../../../containers/model/program.ts'
+import type { ProgramAddress } from '../../../../containers/model/program.ts'
 import { IMAGE, offlineEngine } from '../../../support/compose/docker-client.ts'
 import { kraftService, REGISTRY_AND_CONNECT } from '../../../support/compose/project-folder.ts'
 import { addContainer, optionsOf, plainProject, SUPER_USER } from './plain-containers.ts'
@@ -25,7 +25,7 @@ function zookeeperBroker(name: string) {
   return { image: IMAGE, environment }
 }
 
-function addressOf(text: string): Address {
+function addressOf(text: string): ProgramAddress {
   const [host = '', port] = text.split(':')
   return { host, port: Number(port) }
 }

@@ -1,19 +1,25 @@
 import { expect, it } from 'vitest'
 import { ZooKeeper } from '../../../../containers/engine/zookeeper.ts'
-import type { Member } from '../../../../containers/images/clusters.ts'
+import type { ClusterMember } from '../../../../containers/images/clusters.ts'
 import { translateService } from '../../../../containers/images/index.ts'
 import { IMAGE } from '../../../support/compose/docker-client.ts'
 
 const SHARED = { host: '192.0.2.2', password: 'secret', users: [] }
 
-function member(variables = {}): Member {
+function member(variables = {}): ClusterMember {
   const env = {
     KAFKA_ZOOKEEPER_CONNECT: 'zk:2181',
     KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092',
     ...variables,
   }
   const files = { readFile: () => null, readYaml: () => null }
-  return translateService({ ...files, image: IMAGE, hostname: 'kafka', env, command: [] }) as Member
+  return translateService({
+    ...files,
+    image: IMAGE,
+    hostname: 'kafka',
+    env,
+    command: [],
+  }) as ClusterMember
 }
 
 it('generates an ID only for a new broker without one', () => {

@@ -20,7 +20,7 @@ export const NOT_LEADER = { error: 'NOT_LEADER_OR_FOLLOWER' }
 export const RELAY = new OutputTarget({ output: 'out', guarantee: 'ordered' })
 
 export const sinkOf = (sink: SinkExpectation['sink']) =>
-  new Target({ sink, guarantee: 'at-least-once' })
+  new OutputTarget({ sink, guarantee: 'at-least-once' })
 export const range = (length: number) => Array.from({ length }, (_, index) => index)
 export const item = (place: typeof IN, offset: number, key: number, value = 0): Item => ({
   ...place,
