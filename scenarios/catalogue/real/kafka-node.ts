@@ -1,4 +1,5 @@
-import { KafkaServer, type Distribution } from '../../../fixture/launch/index.ts'
+import type { Distribution } from '../../../fixture/launch/index.ts'
+import { KafkaServer } from '../../../fixture/launch/process/kafka-server.ts'
 import type { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import type { NodeAddresses, NodeOptions, ProcessNode } from './process-node.ts'
 

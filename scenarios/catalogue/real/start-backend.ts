@@ -1,5 +1,6 @@
 import { lazy } from '../../../fixture/internal.ts'
-import { ApacheKafka, MissingRequirementError } from '../../../fixture/launch/index.ts'
+import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
+import { MissingRequirementError } from '../../../fixture/launch/apache-kafka/requirements.ts'
 import { realPorts } from '../../../fixture/launch/real-ports.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
