@@ -11,7 +11,7 @@ import type { ConnectorFindings } from './findings.ts'
 import type { PluginJars } from './jars/plugin-jars.ts'
 import type { OfflineWorker } from './offline-worker.ts'
 import { checkNames } from './setting-names.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 import { validate } from './validation.ts'
 
 /** Describes the plugins in production, where they differ from Kafkette's. */

@@ -15,7 +15,7 @@ import type { ConnectorFindings } from './findings.ts'
 import type { JarResult } from './jars/plugin-jars.ts'
 import { resolveOffline, type OfflineWorker } from './offline-worker.ts'
 import { hasPlaceholder, hasTemplateVariable } from './placeholders.ts'
-import { addJarPlugins, addStandIns, guessConnectorKind, type ClassSetting } from './stand-ins.ts'
+import { addJarPlugins, addStandIns, guessConnectorKind, type ClassSetting } from './stub-plugins.ts'
 
 const LIST_SETTINGS = new ConfigDef(
   [...connectorSettings.common.keys.values()].filter(({ type }) => type === 'list'),

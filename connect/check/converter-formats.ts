@@ -1,6 +1,6 @@
 import { simpleName } from '../plugins/plugins.ts'
 import type { CheckedConnector, CheckedConverter } from './checked-connector.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 
 export const SIDES = ['key', 'value'] as const
 

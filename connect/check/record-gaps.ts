@@ -6,7 +6,7 @@ import { needsRegisteredSchemas, usesRegistry } from './offline-plugins.ts'
 import type { OfflineTask } from './offline-task.ts'
 import type { Pipeline } from './pipeline.ts'
 import { outputsOf } from './sample-runs.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 import type { RecordTrace } from './trace-types.ts'
 
 /** `sampled` is null if the user gave no sample. */

@@ -33,7 +33,7 @@ import {
   type RecordView,
   type StoredRecord,
 } from './record-views.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 import { checkTimes } from './time-mistakes.ts'
 import type { RecordKind, RecordTraceStep, RecordTrace, TopicRecord } from './trace-types.ts'
 

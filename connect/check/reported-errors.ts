@@ -4,9 +4,9 @@ import type { AnyPlugin } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { componentOf, componentsOf, type CheckedConnector } from './checked-connector.ts'
 import type { FindingKind } from './findings.ts'
-import { originalProblem, originalSettings } from './original-rules.ts'
+import { originalProblem, originalSettings } from './java-rules.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 
 /** These problems may not occur in production. */
 const LIMITATIONS = new Set<ConfigProblemKind | undefined>([

@@ -16,7 +16,7 @@ import {
   toDocumentKey,
   type SampleRecord,
 } from './sample-records.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 
 export interface SourceInput extends PreviewSample {
   /** The sample is not a row but a finished record: a tombstone or a change event. */

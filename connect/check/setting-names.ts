@@ -19,9 +19,9 @@ import { hasPlaceholder } from './placeholders.ts'
 import type { FindingKind } from './findings.ts'
 import type { JarResult } from './jars/plugin-jars.ts'
 import { usesRegistry } from './offline-plugins.ts'
-import { originalSettings } from './original-rules.ts'
+import { originalSettings } from './java-rules.ts'
 import { consequenceOf, hasValue, isFilter, isHarmless } from './setting-harm.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStandIn } from './stub-plugins.ts'
 import { OVERRIDE } from './validation.ts'
 
 const ALIAS_SETTINGS = { transform: ['type', 'predicate', 'negate'], predicate: ['type'] }

@@ -17,7 +17,7 @@ import {
 } from './checked-connector.ts'
 import { findSubstitute, hasPlaceholder } from './placeholders.ts'
 import { createOfflinePlugins, NEUTRAL_CONVERTERS } from './offline-plugins.ts'
-import { originalProblem, originalSettings } from './original-rules.ts'
+import { originalProblem, originalSettings } from './java-rules.ts'
 import { reportError } from './reported-errors.ts'
 
 export const OVERRIDE = /^(producer|consumer|admin)\.override\.(.+)$/

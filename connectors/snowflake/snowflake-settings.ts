@@ -15,7 +15,7 @@ import {
   snowpipeProblems,
   streamingProblems,
   version4Problems,
-} from './original-validation.ts'
+} from './java-validation.ts'
 import { TableNames } from './table-names.ts'
 
 const REQUIRED = { type: 'string', valid: 'non-empty string', importance: 'high' } as const

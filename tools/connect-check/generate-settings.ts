@@ -9,7 +9,7 @@ import { bundledPlugins } from '../../connectors/index.ts'
 import { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { ADDRESS_SETTING, startJavaValidator, type JavaValidator } from './java-validator.ts'
 
-const OUTPUT = join(import.meta.dirname, '../../connect/check/original-settings.ts')
+const OUTPUT = join(import.meta.dirname, '../../connect/check/java-settings.ts')
 /** The validators that `checkConfigValue` applies as Kafka does. */
 const KNOWN_RULE =
   /^(?:\[-?[\d.]+,\.\.\.(?:,-?[\d.]+)?\]|(?:\(case insensitive\) )?\[[\w, -]+\]|non-empty string|\[latest, earliest, .*)$/

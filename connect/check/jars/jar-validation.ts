@@ -6,7 +6,7 @@ import { Plugins, simpleName } from '../../plugins/plugins.ts'
 import { classSettings, versionSetting, type ResolvedConnector } from '../checked-connector.ts'
 import type { FindingKind } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
-import { createStandIn, type ClassSetting } from '../stand-ins.ts'
+import { createStandIn, type ClassSetting } from '../stub-plugins.ts'
 import type { JarClass, JarDescription, JarProblem, JarResult, PluginJars } from './plugin-jars.ts'
 
 const MAX_MESSAGE_CHARS = 1000

@@ -15,7 +15,7 @@ import { ColumnRules, type ColumnDescription } from './column-rules.ts'
 import { envelopeSchema, structOf } from './envelope.ts'
 import { keyColumnPatterns, matchesAny, nameFilter, type NameFilter } from './name-filters.ts'
 import { adjustFieldName, adjustSchemaName, tableTopic } from './names.ts'
-import { ORIGINAL } from './original-validation.ts'
+import { ORIGINAL } from './java-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
 import type { SharedValues } from './shared-settings.ts'
 

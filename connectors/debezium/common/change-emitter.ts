@@ -17,7 +17,7 @@ import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { CapturedTable, CapturedRow } from './captured-table.ts'
 import { structOf, TRANSACTION_BLOCK } from './envelope.ts'
 import { heartbeatTopic, transactionTopic } from './names.ts'
-import { ORIGINAL } from './original-validation.ts'
+import { ORIGINAL } from './java-validation.ts'
 import { RecordQueue } from './record-queue.ts'
 import type { CaptureValues } from './shared-settings.ts'
 

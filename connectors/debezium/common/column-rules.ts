@@ -8,7 +8,7 @@ import {
 } from '../../../connect/api/index.ts'
 import { serializeString } from './java-string.ts'
 import { matchesAny, patternListProblem, type NameFilter } from './name-filters.ts'
-import { ORIGINAL } from './original-validation.ts'
+import { ORIGINAL } from './java-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
 
 /** The attributes of a column that the rules read. */

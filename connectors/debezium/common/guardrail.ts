@@ -6,7 +6,7 @@ import {
   type SettingTable,
   type ValuesOf,
 } from '../../../connect/api/index.ts'
-import { ORIGINAL } from './original-validation.ts'
+import { ORIGINAL } from './java-validation.ts'
 
 /** Both are strings, because only strict mode rejects an invalid value. */
 export const GUARDRAIL_SETTINGS = {

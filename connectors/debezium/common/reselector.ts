@@ -17,7 +17,7 @@ import { integerOfBytes } from '../../../src/base/numbers.ts'
 import type { CapturedTable, FieldReader, TableCompiler } from './captured-table.ts'
 import { componentsOf, RESELECT_SETTINGS, type ReselectValues } from './component-settings.ts'
 import { nameFilter, type NameFilter } from './name-filters.ts'
-import { ORIGINAL } from './original-validation.ts'
+import { ORIGINAL } from './java-validation.ts'
 
 export type KeyValue = string | number | bigint | boolean | Buffer | Decimal | null
 

@@ -3,7 +3,7 @@
 import { rejectDifference, type Properties, type TaskContext } from '../../../connect/api/index.ts'
 import { findTimeZone, UTC, type TimeZone } from '../../common/time-zone.ts'
 import type { TableDefinition } from '../common/captured-table.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import type { Cell, Timestamp } from './cells.ts'
 import type { MysqlServer } from './server.ts'
 

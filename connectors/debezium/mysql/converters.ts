@@ -15,7 +15,7 @@ import {
 import type { CapturedColumn as MappedColumn, TableDefinition } from '../common/captured-table.ts'
 import { componentsOf } from '../common/component-settings.ts'
 import { matchesAny, nameFilter } from '../common/name-filters.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import { parsedWith, stringType, type ColumnType } from '../common/semantic-types.ts'
 import {
   dateTimeOf,

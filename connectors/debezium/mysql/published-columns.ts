@@ -5,7 +5,7 @@ import {
   rejectDifference,
   type PluginContext,
 } from '../../../connect/api/index.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import { qualifiedName, type Column, type Table } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { defaultCellOf } from './default-cells.ts'

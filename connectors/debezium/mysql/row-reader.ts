@@ -1,7 +1,7 @@
 import { DataError, followsOriginal } from '../../../connect/api/index.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import type { KeyValue, RowLookup, RowReader } from '../common/reselector.ts'
 import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Column } from './catalog.ts'

@@ -11,7 +11,7 @@ import {
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { UnpositionedRecord } from '../common/change-emitter.ts'
 import { structOf } from '../common/envelope.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Column, Table, TableName } from './catalog.ts'
 import { COLUMN_TYPES } from './column-types.ts'

@@ -1,6 +1,6 @@
 import { ConnectError, followsOriginal, rejectDifference } from '../../../connect/api/index.ts'
 import type { CapturedTable } from '../common/captured-table.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import { findMismatch, RowDecoder, wireColumnsOf, type TableMap } from './binlog/row-decoder.ts'
 import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Catalog, Table, TableName } from './catalog.ts'

@@ -13,7 +13,7 @@ import {
 import { SourceBlock } from '../common/envelope.ts'
 import { FilterChecker } from '../common/filter-checker.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import { readSettings, type SharedValues } from '../common/shared-settings.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
 import {

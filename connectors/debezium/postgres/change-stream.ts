@@ -13,7 +13,7 @@ import type { RowChange, ChangeEmitter, ChangeOperation } from '../common/change
 import { structOf, TRANSACTION_BLOCK, type SnapshotMarker } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { adjustFieldName } from '../common/names.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import { binaryType, type ColumnType } from '../common/semantic-types.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'

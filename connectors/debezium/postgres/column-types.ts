@@ -25,7 +25,7 @@ import { isInt64 } from '../../../src/base/int64.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { structOf } from '../common/envelope.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import {
   binaryType,
   decimalType,

@@ -16,7 +16,7 @@ import {
   oneOf,
   ORIGINAL,
   SHARED_RULES,
-} from '../common/original-validation.ts'
+} from '../common/java-validation.ts'
 import { GUARDRAIL_SETTINGS } from '../common/guardrail.ts'
 import {
   patternsSetting,

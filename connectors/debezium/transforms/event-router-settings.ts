@@ -5,7 +5,7 @@ import {
 } from '../../../connect/api/index.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import { ADJUSTMENT_MODES } from '../common/avro-names.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import { checkRegex } from './transform-plugin.ts'
 
 export interface Placement {

@@ -15,7 +15,7 @@ import {
   type Value,
 } from '../../../connect/api/index.ts'
 import { cacheByName, JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import {
   DerivedSchemas,
   envelopeOf,

@@ -4,7 +4,7 @@ import {
   type ValuesOf,
 } from '../../../connect/api/index.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 
 export interface DeleteHandling {
   /** `null-value` keeps the row's schema, whereas a `tombstone` has no schema. */

@@ -18,7 +18,7 @@ import {
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { adjustFieldName } from '../common/avro-names.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { ORIGINAL } from '../common/java-validation.ts'
 import type { EventRouterValues } from './event-router-settings.ts'
 
 /** An inferred type. BYTES stands for a value that has only been seen as null. */

@@ -12,7 +12,7 @@ import {
   CREDENTIALS_PROVIDER,
   ORIGINAL,
 } from '../connection-settings.ts'
-import { OriginalSettings } from '../original-settings.ts'
+import { OriginalSettings } from '../setting-differences.ts'
 
 const SETTINGS = {
   ...CONNECTION_SETTINGS,

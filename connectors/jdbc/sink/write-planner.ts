@@ -26,7 +26,7 @@ import {
   storedNameOf,
 } from '../table-names.ts'
 import { FieldEncoders, type FieldEncoder } from './field-encoders.ts'
-import { OriginalWrites, UNTYPED, type Binding } from './original-writes.ts'
+import { OriginalWrites, UNTYPED, type Binding } from './write-differences.ts'
 import { fieldsOf, inTableOrder, type RecordField } from './record-fields.ts'
 import type { SinkValues } from './sink-settings.ts'
 import { RejectedRowError, UnusableTableError } from './write-errors.ts'

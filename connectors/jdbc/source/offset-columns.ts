@@ -2,7 +2,7 @@ import { ConnectError, strictModeProblem } from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { Session, TableColumn, TableId } from '../dialect.ts'
 import { findColumn, plainNameOf, storedNameOf } from '../table-names.ts'
-import { compareKeywords, compareName, compareTableName } from './original-names.ts'
+import { compareKeywords, compareName, compareTableName } from './name-differences.ts'
 import type { SourceInput } from './source-input.ts'
 import { parseMapping, type SourceValues } from './source-settings.ts'
 

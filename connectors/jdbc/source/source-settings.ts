@@ -15,7 +15,7 @@ import {
   CREDENTIALS_PROVIDER,
   ORIGINAL,
 } from '../connection-settings.ts'
-import { OriginalSettings } from '../original-settings.ts'
+import { OriginalSettings } from '../setting-differences.ts'
 
 const MODES = ['bulk', 'incrementing', 'timestamp', 'timestamp+incrementing']
 const NAME_FILTERS = ['table.whitelist', 'table.blacklist'] as const

@@ -9,7 +9,7 @@ import {
   RecordedOriginal,
   type Observation,
   type RecordedCase,
-} from '../support/recorded-original.ts'
+} from '../support/recorded-connector.ts'
 import { serialize, type TypedData } from './awkward-records.ts'
 import type { TestDatabase } from './test-database.ts'
 

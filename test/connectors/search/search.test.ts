@@ -3,7 +3,7 @@ import { env } from 'node:process'
 import { afterAll, beforeAll, describe } from 'vitest'
 import { documentCases } from './document-cases.ts'
 import { errorCases } from './error-cases.ts'
-import { originalCases } from './original-cases.ts'
+import { originalCases } from './recorded-cases.ts'
 import { crashCases, transportCases } from './transport-cases.ts'
 import { SearchSetup } from './search-setup.ts'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { CheckedConnector } from '../../../../connect/check/checked-connector.ts'
 import type { FindingKind } from '../../../../connect/check/findings.ts'
-import { createStandIn } from '../../../../connect/check/stand-ins.ts'
+import { createStandIn } from '../../../../connect/check/stub-plugins.ts'
 import { validate } from '../../../../connect/check/validation.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'

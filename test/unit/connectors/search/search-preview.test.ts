@@ -17,7 +17,7 @@ import {
   original,
   resolveCase,
   type SearchCase,
-} from '../../../connectors/search/original-inputs.ts'
+} from '../../../connectors/search/recorded-inputs.ts'
 import { sinkRecords } from '../../../support/connectors/storage-run.ts'
 
 const ELASTIC = elasticsearchSinkPlugin

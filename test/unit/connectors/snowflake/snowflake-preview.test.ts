@@ -5,7 +5,7 @@ import { ToleratedError } from '../../../../connect/api/preview.ts'
 import {
   COMPATIBILITY_CHECK,
   SCHEMATIZATION,
-} from '../../../../connectors/snowflake/original-validation.ts'
+} from '../../../../connectors/snowflake/java-validation.ts'
 import { snowflakePlugins } from '../../../../connectors/snowflake/snowflake-plugins.ts'
 import { DataError, Schema } from '../../../../connect/plugin-api.ts'
 import { sinkRecords } from '../../../support/connectors/storage-run.ts'

@@ -2,7 +2,7 @@
 import type { ConfigProblem } from '../../src/base/errors.ts'
 import { ConfigDef, setting, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigType } from '../../src/base/config-value.ts'
-import { ORIGINAL_SETTINGS } from './original-settings.ts'
+import { ORIGINAL_SETTINGS } from './java-settings.ts'
 
 const definitions = new Map<string, ConfigDef>()
 

@@ -11,7 +11,7 @@ import {
   parseExactJson,
   type Json,
 } from '../../../src/base/exact-json.ts'
-import { hasCommitted, observeConnector } from '../support/recorded-original.ts'
+import { hasCommitted, observeConnector } from '../support/recorded-connector.ts'
 import {
   CASES,
   needsServer,
@@ -20,7 +20,7 @@ import {
   TIMESTAMP_MS,
   type Fault,
   type SearchCase,
-} from './original-inputs.ts'
+} from './recorded-inputs.ts'
 import { startProxy, type Intercept } from './search-proxy.ts'
 import { readDeadLetters, request, type SearchSetup } from './search-setup.ts'
 

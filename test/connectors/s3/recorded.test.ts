@@ -12,8 +12,8 @@ import {
   observeConnector,
   RecordedOriginal,
   type Observation,
-} from '../support/recorded-original.ts'
-import { CASES, SAME_RECORDS_ONLY, type S3Case } from './original-cases.ts'
+} from '../support/recorded-connector.ts'
+import { CASES, SAME_RECORDS_ONLY, type S3Case } from './recorded-cases.ts'
 
 const CONCURRENT_CASES = 12
 const DEFAULTS = {
@@ -42,7 +42,7 @@ interface Run extends Observation {
 }
 
 const original = new RecordedOriginal(
-  new URL('original-results.jsonl', import.meta.url),
+  new URL('recorded-results.jsonl', import.meta.url),
   'KAFKETTE_S3_PLUGIN_PATH',
 )
 const runs = new Map<S3Case, Run>()

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { originalProblem } from '../../../../connect/check/original-rules.ts'
+import { originalProblem } from '../../../../connect/check/java-rules.ts'
 import { POSTGRES } from './check-files.ts'
 
 it.each([

@@ -1,6 +1,6 @@
-// Inputs that were run on Confluent's S3 sink. The results are in original-results.jsonl.
+// Inputs that were run on Confluent's S3 sink. The results are in recorded-results.jsonl.
 import type { RecordToProduce } from '../../../fixture/options/topic-options.ts'
-import type { RecordedCase } from '../support/recorded-original.ts'
+import type { RecordedCase } from '../support/recorded-connector.ts'
 
 /** Null removes a default setting. */
 type Settings = Readonly<Record<string, string | null>>

@@ -4,7 +4,7 @@ import {
   addStandIns,
   guessConnectorKind,
   type ClassSetting,
-} from '../../../../connect/check/stand-ins.ts'
+} from '../../../../connect/check/stub-plugins.ts'
 import type { Settings } from './check-files.ts'
 import {
   kindsOf,

@@ -1,7 +1,7 @@
 // The inputs that Confluent's Elasticsearch sink was run on. "{name}" stands for the topic of a
 // case, and "{url}" for the server.
 import { readFileSync } from 'node:fs'
-import { RecordedOriginal, type RecordedCase } from '../support/recorded-original.ts'
+import { RecordedOriginal, type RecordedCase } from '../support/recorded-connector.ts'
 
 export interface Fault {
   readonly status: number
@@ -28,13 +28,13 @@ export interface SearchCase extends RecordedCase {
   readonly server?: 'opensearch'
 }
 
-export const CASES = readFileSync(new URL('original-inputs.jsonl', import.meta.url), 'utf8')
+export const CASES = readFileSync(new URL('recorded-inputs.jsonl', import.meta.url), 'utf8')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as SearchCase)
 
 export const original = new RecordedOriginal(
-  new URL('original-results.jsonl', import.meta.url),
+  new URL('recorded-results.jsonl', import.meta.url),
   'KAFKETTE_ELASTICSEARCH_PLUGIN_PATH',
 )
 
