@@ -18,7 +18,7 @@ export interface StrictFlags {
 export function strictOption(): Option {
   return new Option(
     '--strict',
-    'make bundled plugins ignore, reject or fail on whatever their Java originals do',
+    'make bundled plugins ignore, reject or fail on whatever the Java plugins do',
   )
 }
 

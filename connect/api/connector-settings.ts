@@ -16,29 +16,29 @@ export interface SettingProblem extends ConfigProblem {
   readonly message: string
 }
 
-/** A group of the original connector's settings that Kafkette does not implement. */
+/** A group of the Java connector's settings that Kafkette does not implement. */
 export interface MissingSettings {
   /** Separated by white space. `*` stands for any text. */
   readonly names: string
   /** One sentence. */
   readonly reason: string
-  /** Values that request nothing, usually the original's default. The empty value is implied. */
+  /** Values that request nothing, usually the Java connector's default. The empty value is implied. */
   readonly accepted?: readonly string[]
 }
 
 export interface IneffectiveSettings extends MissingSettings {
-  /** Set if they have no effect in the original either, which fails a strict check. */
-  readonly inOriginal?: SettingNotice['inOriginal']
+  /** Set if they have no effect in the Java connector either, which fails a strict check. */
+  readonly inJava?: SettingNotice['inOriginal']
 }
 
 interface UnsupportedSettings extends MissingSettings {
   /** Set if they also fail in production. Otherwise a check reports them as not checked. */
-  readonly inOriginal?: 'rejected'
+  readonly inJava?: 'rejected'
 }
 
 export interface SettingsDefinition<Table extends SettingTable> {
-  /** The name and pinned version of the Java original, as in "Debezium 3.7.1". */
-  readonly original?: string
+  /** The name and pinned version of the Java connector or transform, as in "Debezium 3.7.1". */
+  readonly javaPlugin?: string
   readonly settings: Table
   /** Implemented settings whose names have a variable part, written with `*`. */
   readonly families?: readonly string[]
@@ -47,7 +47,7 @@ export interface SettingsDefinition<Table extends SettingTable> {
   /** The current name of each older spelling. If both are set, the current one wins. */
   readonly renamed?: Readonly<Record<string, keyof Table & string>>
   /**
-   * The replacement of each setting that the original no longer reads, or null for a setting that
+   * The replacement of each setting that the Java connector no longer reads, or null for a setting that
    * only Kafkette has. Each causes a warning. It applies only if it is also in `settings` or
    * `renamed`, and never in strict mode.
    */
@@ -62,8 +62,8 @@ export interface SettingsDefinition<Table extends SettingTable> {
     properties: Properties,
     mode: PluginMode,
   ): readonly SettingProblem[]
-  /** The settings that work here and that the original rejects. Strict mode rejects them too. */
-  rejectedByOriginal?(values: ValuesOf<Table>, properties: Properties): readonly SettingProblem[]
+  /** The settings that work here and that the Java connector rejects. Strict mode rejects them too. */
+  rejectedByJava?(values: ValuesOf<Table>, properties: Properties): readonly SettingProblem[]
   /** Describes valid settings that are probably a mistake. */
   warn?(values: ValuesOf<Table>, properties: Properties, mode: PluginMode): readonly string[]
 }
@@ -76,9 +76,9 @@ interface Validation<Table extends SettingTable> {
   readonly problems: readonly SettingProblem[]
 }
 
-const DEFAULT_ORIGINAL = 'The Java original'
+const UNNAMED_PLUGIN = 'The Java plugin'
 
-/** A connector's settings, including those of the original that are renamed or not implemented. */
+/** A connector's settings, including those of the Java connector that are renamed or not implemented. */
 export class ConnectorSettings<const Table extends SettingTable> {
   readonly definition: SettingsDefinition<Table>
   #current: DefinedConfig<Table> | null = null
@@ -152,7 +152,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
 
   /** Like `warnings`, with the kind and name of each. */
   notices(given: Properties, mode: PluginMode = {}): readonly SettingNotice[] {
-    const { original = DEFAULT_ORIGINAL, renamed = {}, removed = {}, ineffective } = this.definition
+    const { javaPlugin = UNNAMED_PLUGIN, renamed = {}, removed = {}, ineffective } = this.definition
     const properties = this.effective(given, mode)
     const { current, values, problems } = this.#validate(properties, mode)
     const isOverridden = ([old, name]: [string, string | null]): boolean =>
@@ -167,23 +167,23 @@ export class ConnectorSettings<const Table extends SettingTable> {
         const outcome = name in properties ? 'applies here, but not in production' : 'has no effect'
         const reason =
           by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`
-        return { name, message: `${name} ${outcome}. ${original} ${reason}` }
+        return { name, message: `${name} ${outcome}. ${javaPlugin} ${reason}` }
       })
     const missing = this.#find(properties, ineffective).map(({ name, group }) => ({
       name,
-      inOriginal: group.inOriginal,
+      inOriginal: group.inJava,
       message: `${name} has no effect. ${group.reason}`,
     }))
-    const doubtful: Omit<SettingNotice, 'kind'>[] = []
+    const likelyMistakes: Omit<SettingNotice, 'kind'>[] = []
     if (!(values instanceof ConfigError) && problems.length === 0) {
       const warnings = this.definition.warn?.(values, current, mode) ?? []
-      doubtful.push(...warnings.map((message) => ({ name: null, message })))
-      if (mode.strict !== true) doubtful.push(...this.#differences(values, current))
+      likelyMistakes.push(...warnings.map((message) => ({ name: null, message })))
+      if (mode.strict !== true) likelyMistakes.push(...this.#differences(values, current))
     }
     return [
       ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),
       ...[...overridden, ...missing].map((each) => ({ kind: 'ineffective' as const, ...each })),
-      ...doubtful.map((each) => ({ ...each, kind: 'doubtful' as const })),
+      ...likelyMistakes.map((each) => ({ ...each, kind: 'doubtful' as const })),
     ]
   }
 
@@ -193,7 +193,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
     const current = this.withCurrentNames(properties)
     const problems = this.#find(properties, unsupported).map(({ name, group }): SettingProblem => ({
       name,
-      kind: group.inOriginal === 'rejected' ? undefined : 'unsupported',
+      kind: group.inJava === 'rejected' ? undefined : 'unsupported',
       message: `${name} is not supported. ${group.reason}`,
     }))
     for (const name of new Set(Object.values(renamed))) {
@@ -214,13 +214,11 @@ export class ConnectorSettings<const Table extends SettingTable> {
   }
 
   #differences(values: ValuesOf<Table>, current: Properties): readonly SettingProblem[] {
-    const { original = DEFAULT_ORIGINAL } = this.definition
-    return (this.definition.rejectedByOriginal?.(values, current) ?? []).map(
-      ({ name, message }) => ({
-        name,
-        message: `${original} rejects this configuration: ${message}`,
-      }),
-    )
+    const { javaPlugin = UNNAMED_PLUGIN } = this.definition
+    return (this.definition.rejectedByJava?.(values, current) ?? []).map(({ name, message }) => ({
+      name,
+      message: `${javaPlugin} rejects this configuration: ${message}`,
+    }))
   }
 
   get #currentConfig(): DefinedConfig<Table> {

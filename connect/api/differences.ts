@@ -1,4 +1,4 @@
-// A bundled plugin calls these where it behaves differently from its Java original.
+// A bundled plugin calls these where it behaves differently from the Java plugin that it reimplements.
 import { ConnectError } from './errors.ts'
 import type { PluginContext } from './plugin-types.ts'
 
@@ -8,25 +8,25 @@ const MAX_REPORTED = 1000
 const reported = new WeakMap<PluginContext, Set<string>>()
 
 /**
- * Returns true in strict mode, where the caller must do what the original does. Otherwise it warns
- * once with `message`, which says what happens here and what the original does.
+ * Returns true in strict mode, where the caller must do what the Java plugin does. Otherwise it warns
+ * once with `message`, which says what happens here and what the Java plugin does.
  */
-export function followsOriginal(context: PluginContext, message: string): boolean {
+export function followsJava(context: PluginContext, message: string): boolean {
   if (context.strict === true) return true
   warnOnce(context, message)
   return false
 }
 
 /**
- * Like `followsOriginal`, for a case that the original fails on, or whose result is not imitated.
+ * Like `followsJava`, for a case that the Java plugin fails on, or whose result is not imitated.
  * Throws `ConnectError` in strict mode.
  */
 export function rejectDifference(context: PluginContext, message: string): void {
-  if (followsOriginal(context, message)) throw new ConnectError(strictModeProblem(message))
+  if (followsJava(context, message)) throw new ConnectError(strictModeProblem(message))
 }
 
 export function strictModeProblem(message: string): string {
-  return `Strict mode rejects a difference from the Java original: ${message}`
+  return `Strict mode rejects a difference from the Java plugin: ${message}`
 }
 
 /** Logs a `plugin.differs` warning, which a fixture shows at any log level. */

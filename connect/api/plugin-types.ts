@@ -173,9 +173,9 @@ export interface SettingReport {
 
 /** A valid setting that does not do what the user may expect. */
 export interface SettingNotice {
-  /** `removed`: the original no longer reads it. `ineffective`: it has no effect here. */
+  /** `removed`: the Java plugin no longer reads it. `ineffective`: it has no effect here. */
   readonly kind: 'removed' | 'ineffective' | 'doubtful'
-  /** Set if an `ineffective` setting does not work in the original either. */
+  /** Set if an `ineffective` setting does not work in the Java plugin either. */
   readonly inOriginal?: 'removed' | 'ignored'
   /** Null if the notice is about several settings. */
   readonly name: string | null

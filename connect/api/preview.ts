@@ -61,8 +61,8 @@ export interface PreviewSample {
   readonly assume?: Assume
 }
 
-/** `fact` continues "the check assumes that". A `doubt` says why it may be false, and causes a warning. */
-export type Assume = (fact: string, doubt?: string) => void
+/** `fact` continues "the check assumes that". `warning` says why it may be false. */
+export type Assume = (fact: string, warning?: string) => void
 
 export interface PreviewRecord {
   /** For example, `insert`, `tombstone` or `schema change`. */

@@ -11,7 +11,7 @@ import type { ConnectorFindings } from './findings.ts'
 import type { PluginJars } from './jars/plugin-jars.ts'
 import type { OfflineWorker } from './offline-worker.ts'
 import { checkNames } from './setting-names.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 import { validate } from './validation.ts'
 
 /** Describes the plugins in production, where they differ from Kafkette's. */
@@ -56,12 +56,12 @@ function describeCoverage(connector: CheckedConnector): void {
     const jar = jars.get(setting)
     if (plugin === null || worker.userPlugins.includes(plugin)) continue
     const isApache = plugin.className.startsWith('org.apache.kafka.')
-    if (!isStandIn(plugin) && isApache && (jar === undefined || setting !== 'connector.class'))
+    if (!isStub(plugin) && isApache && (jar === undefined || setting !== 'connector.class'))
       continue
 
     if (jar !== undefined) {
       const name = `${simpleName(jar.className)} ${jar.version ?? ''}`.trim()
-      const records = isStandIn(plugin)
+      const records = isStub(plugin)
         ? 'its record code was not run'
         : "the record checks use Kafkette's implementation"
       findings.add(
@@ -69,7 +69,7 @@ function describeCoverage(connector: CheckedConnector): void {
         setting,
         `${setting}: ${name} from the jars is used only for validation; ${records}`,
       )
-    } else if (!isStandIn(plugin)) {
+    } else if (!isStub(plugin)) {
       const message = `${setting}: the jars do not have ${plugin.className}, so Kafkette's implementation was used`
       findings.add('doubtful', setting, message)
     }

@@ -15,7 +15,7 @@ import type { ConnectorFindings } from './findings.ts'
 import type { JarResult } from './jars/plugin-jars.ts'
 import { resolveOffline, type OfflineWorker } from './offline-worker.ts'
 import { hasPlaceholder, hasTemplateVariable } from './placeholders.ts'
-import { addJarPlugins, addStandIns, guessConnectorKind, type ClassSetting } from './stub-plugins.ts'
+import { addJarPlugins, addStubs, guessConnectorKind, type ClassSetting } from './stub-plugins.ts'
 
 const LIST_SETTINGS = new ConfigDef(
   [...connectorSettings.common.keys.values()].filter(({ type }) => type === 'list'),
@@ -58,7 +58,7 @@ export interface ResolvedConnector {
   readonly properties: Properties
   /** Hides the connector's secrets in the message of a plugin. */
   readonly redactor: Redactor
-  /** A stand-in for each class in the user's jars. */
+  /** A stub for each class in the user's jars. */
   readonly jarPlugins: readonly AnyPlugin[]
   /** By the setting that names the class. */
   readonly jars: ReadonlyMap<string, JarResult>
@@ -91,7 +91,7 @@ export async function resolveConnector(
 }
 
 /**
- * Uses stand-ins for the `overruled` classes. Returns null, after adding a finding, if
+ * Uses stubs for the `overruled` classes. Returns null, after adding a finding, if
  * `connector.class` does not name a connector.
  */
 export function prepareConnector(
@@ -102,7 +102,7 @@ export function prepareConnector(
   const classes = classSettings(resolved.properties, worker)
   const properties = withoutVersions(resolved, classes)
   const installed = addJarPlugins(worker.plugins, resolved.jarPlugins, overruled)
-  const plugins = addStandIns(installed, classes, findings)
+  const plugins = addStubs(installed, classes, findings)
 
   const className = (properties['connector.class'] ?? '').trim()
   const plugin = plugins.lookUp(['source', 'sink'], className)
@@ -210,7 +210,7 @@ export function versionSetting({ prefix }: ClassSetting): string {
   return `${prefix || 'connector.'}plugin.version`
 }
 
-/** Kafkette's plugins do not have the version numbers of their originals. */
+/** Kafkette's plugins do not have the version numbers of the Java plugins. */
 function withoutVersions(
   { properties, findings, jars }: ResolvedConnector,
   classes: readonly ClassSetting[],

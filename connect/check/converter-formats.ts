@@ -1,6 +1,6 @@
 import { simpleName } from '../plugins/plugins.ts'
 import type { CheckedConnector, CheckedConverter } from './checked-connector.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 
 export const SIDES = ['key', 'value'] as const
 
@@ -17,7 +17,7 @@ export type Format =
   | 'unknown'
 
 export function formatOf({ plugin, settings }: CheckedConverter): Format {
-  if (plugin === null || isStandIn(plugin)) return 'unknown'
+  if (plugin === null || isStub(plugin)) return 'unknown'
   const name = plugin.className.replace(/^org\.apache\.kafka\.connect\.\w+\./, '')
   if (name === 'JsonConverter') {
     const hasSchemas = (settings['schemas.enable'] ?? 'true').trim().toLowerCase()

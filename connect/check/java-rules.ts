@@ -1,8 +1,8 @@
-// Validates the settings that a Java original or a Java client has, whether or not Kafkette has them.
+// Validates the settings that a Java plugin or a Java client has, whether or not Kafkette has them.
 import type { ConfigProblem } from '../../src/base/errors.ts'
 import { ConfigDef, setting, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigType } from '../../src/base/config-value.ts'
-import { ORIGINAL_SETTINGS } from './java-settings.ts'
+import { JAVA_SETTINGS } from './java-settings.ts'
 
 const definitions = new Map<string, ConfigDef>()
 
@@ -10,10 +10,10 @@ const definitions = new Map<string, ConfigDef>()
  * `owner` is `producer`, `consumer`, `admin`, `topic` or a plugin class. For a class, the result
  * omits the settings that Kafkette's plugin defines, unless they have a range or choices.
  */
-export function originalSettings(owner: string): ConfigDef {
+export function javaSettings(owner: string): ConfigDef {
   const known = definitions.get(owner)
   if (known !== undefined) return known
-  const rules = Object.hasOwn(ORIGINAL_SETTINGS, owner) ? ORIGINAL_SETTINGS[owner] : undefined
+  const rules = Object.hasOwn(JAVA_SETTINGS, owner) ? JAVA_SETTINGS[owner] : undefined
   const keys = Object.entries(rules ?? {}).flatMap(([rule, names]) => {
     const [, type = '', valid] = /^(\w+)(?: (.+))?$/.exec(rule) ?? []
     return names
@@ -27,9 +27,9 @@ export function originalSettings(owner: string): ConfigDef {
   return definition
 }
 
-/** Returns null if the value is valid, or if the original has no such setting. */
-export function originalProblem(owner: string, name: string, text: string): ConfigProblem | null {
-  const definition = originalSettings(owner)
+/** Returns null if the value is valid, or if the owner has no such setting. */
+export function javaProblem(owner: string, name: string, text: string): ConfigProblem | null {
+  const definition = javaSettings(owner)
   return definition.keys.has(name) ? definition.findProblem(name, text) : null
 }
 

@@ -109,13 +109,17 @@ export class OfflineTask {
     else this.#trace.problems.push({ step: this.#trace.steps.length, harm, setting, message })
   }
 
-  readonly assume: Assume = (fact, doubt) => {
+  readonly assume: Assume = (fact, warning) => {
     const { findings, redactor } = this.connector
     this.assumptions.add(redactor.redact(fact))
 
     // An unresolved setting may name a column that the sample has.
-    if (doubt !== undefined && !hasPlaceholder(fact))
-      findings.add('doubtful', null, redactor.redact(`${doubt}, so the check assumes that ${fact}`))
+    if (warning !== undefined && !hasPlaceholder(fact))
+      findings.add(
+        'doubtful',
+        null,
+        redactor.redact(`${warning}, so the check assumes that ${fact}`),
+      )
   }
 
   close(): void {

@@ -6,7 +6,7 @@ import { needsRegisteredSchemas, usesRegistry } from './offline-plugins.ts'
 import type { OfflineTask } from './offline-task.ts'
 import type { Pipeline } from './pipeline.ts'
 import { outputsOf } from './sample-runs.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 import type { RecordTrace } from './trace-types.ts'
 
 /** `sampled` is null if the user gave no sample. */
@@ -18,7 +18,7 @@ export function reportGaps(
   const { findings, plugin, converters } = connector
   const hasError = findings.has(({ severity }) => severity === 'error')
 
-  if (plugin.preview === undefined && !isStandIn(plugin) && !hasError) {
+  if (plugin.preview === undefined && !isStub(plugin) && !hasError) {
     const message = `the record code of ${simpleName(plugin.className)} was not run, because its task may need a server`
     findings.add('note', 'connector.class', message)
   }

@@ -33,7 +33,7 @@ import {
   type RecordView,
   type StoredRecord,
 } from './record-views.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 import { checkTimes } from './time-mistakes.ts'
 import type { RecordKind, RecordTraceStep, RecordTrace, TopicRecord } from './trace-types.ts'
 
@@ -225,7 +225,7 @@ export class RecordTracer {
     const message = error.message + cause
     if (
       error instanceof UnavailableError ||
-      involved.some(({ plugin }) => plugin !== null && isStandIn(plugin))
+      involved.some(({ plugin }) => plugin !== null && isStub(plugin))
     ) {
       this.trace.steps.push({ ...place, outcome: 'unchecked', message })
     } else this.#fail(place, involved[0]?.setting ?? null, message, this.#tolerates())

@@ -4,9 +4,9 @@ import type { AnyPlugin } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { componentOf, componentsOf, type CheckedConnector } from './checked-connector.ts'
 import type { FindingKind } from './findings.ts'
-import { originalProblem, originalSettings } from './java-rules.ts'
+import { javaProblem, javaSettings } from './java-rules.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 
 /** These problems may not occur in production. */
 const LIMITATIONS = new Set<ConfigProblemKind | undefined>([
@@ -42,7 +42,7 @@ export function reportError(
     findings.add('unchecked', name, `${name} was not checked: Kafkette ${reason}`)
   if (plugin === null || worker.userPlugins.includes(plugin)) findings.add(kind, name, message)
   else if (lacksDialect(plugin, own, text)) skip('has no dialect for it')
-  else if (problem.kind === 'unknown-choice' && isOriginalChoice(plugin, own, text)) {
+  else if (problem.kind === 'unknown-choice' && isJavaChoice(plugin, own, text)) {
     skip('does not implement this value')
   } else if (LIMITATIONS.has(problem.kind)) {
     // The kind alone is no proof: a misspelled class name is unsupported too.
@@ -69,7 +69,7 @@ function yieldsToJar(connector: CheckedConnector, name: string, problem: ConfigP
     prefix === ''
       ? isCommon(plugin, own) || WORKER_PREFIX.test(own)
       : /^(?:predicate|negate)$/.test(own)
-  if (isReported || isOfWorker || isStandIn(plugin)) return isReported
+  if (isReported || isOfWorker || isStub(plugin)) return isReported
 
   const text = settings[own]
   const isDeclared = jar.names.has(written.slice(prefix.length))
@@ -118,8 +118,8 @@ function isCommon({ kind }: AnyPlugin, name: string): boolean {
     : name === 'type'
 }
 
-/** Whether the value is one of the original's choices, which Kafkette lacks. */
-function isOriginalChoice({ className }: AnyPlugin, name: string, text: string): boolean {
-  const { type, valid = null } = originalSettings(className).keys.get(name) ?? {}
-  return type === 'string' && valid !== null && originalProblem(className, name, text) === null
+/** Whether the value is one of the Java plugin's choices, which Kafkette lacks. */
+function isJavaChoice({ className }: AnyPlugin, name: string, text: string): boolean {
+  const { type, valid = null } = javaSettings(className).keys.get(name) ?? {}
+  return type === 'string' && valid !== null && javaProblem(className, name, text) === null
 }

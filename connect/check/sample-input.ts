@@ -16,7 +16,7 @@ import {
   toDocumentKey,
   type SampleRecord,
 } from './sample-records.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 
 export interface SourceInput extends PreviewSample {
   /** The sample is not a row but a finished record: a tombstone or a change event. */
@@ -88,7 +88,7 @@ export async function serializeSample(
     // A user's JSON is the content of the topic, with or without the schema that the sink expects.
     const isJson = format === 'json' || (format === 'json-envelope' && !sample.isGenerated)
     const isText = isJson || format === 'string' || format === 'bytes'
-    if (isText || converter.plugin === null || isStandIn(converter.plugin)) {
+    if (isText || converter.plugin === null || isStub(converter.plugin)) {
       return toBytes(sample[side], isJson)
     }
 

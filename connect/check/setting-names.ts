@@ -19,9 +19,9 @@ import { hasPlaceholder } from './placeholders.ts'
 import type { FindingKind } from './findings.ts'
 import type { JarResult } from './jars/plugin-jars.ts'
 import { usesRegistry } from './offline-plugins.ts'
-import { originalSettings } from './java-rules.ts'
+import { javaSettings } from './java-rules.ts'
 import { consequenceOf, hasValue, isFilter, isHarmless } from './setting-harm.ts'
-import { isStandIn } from './stub-plugins.ts'
+import { isStub } from './stub-plugins.ts'
 import { OVERRIDE } from './validation.ts'
 
 const ALIAS_SETTINGS = { transform: ['type', 'predicate', 'negate'], predicate: ['type'] }
@@ -76,15 +76,15 @@ function checkNameInJar(connector: CheckedConnector, component: Component, name:
   if (jar === undefined || plugin === null || commonNames(component).includes(own)) return false
 
   const isOurs =
-    !isStandIn(plugin) && (namesOf(component).includes(own) || knows(plugin, own, settings))
+    !isStub(plugin) && (namesOf(component).includes(own) || knows(plugin, own, settings))
   if (isOurs && jar.isConverted === true) return false
   if (jar.names.has(own)) {
-    const isUsed = isStandIn(plugin) || plugin.config.keys.has(own)
+    const isUsed = isStub(plugin) || plugin.config.keys.has(own)
     if (!isUsed) findings.add('note', name, `the record checks may not reflect ${name}`)
     return true
   }
   // Many converters define no settings, and a plugin that did not load has none.
-  if (jar.names.size === 0 && (!isStandIn(plugin) || jar.verdict === 'unknown')) return false
+  if (jar.names.size === 0 && (!isStub(plugin) || jar.verdict === 'unknown')) return false
 
   // Plugins also read settings that they do not define, and pass whole prefixes to a client.
   const owner = `${simpleName(jar.className)} ${jar.version ?? ''}`.trim()
@@ -118,9 +118,9 @@ function knows(plugin: AnyPlugin, name: string, settings: Properties): boolean {
 function checkConnectorSetting(connector: CheckedConnector, name: string): void {
   const { plugin, findings } = connector
   const common = connectorSettings[plugin.kind]
-  const original = originalSettings(plugin.className).keys
-  if (common.keys.has(name) || original.has(name)) return
-  if (isStandIn(plugin)) {
+  const javaKeys = javaSettings(plugin.className).keys
+  if (common.keys.has(name) || javaKeys.has(name)) return
+  if (isStub(plugin)) {
     // The plugin may have a setting with a similar name.
     const near = [...common.keys.keys()].find(
       (each) => each.length > 8 && distance(each, name) <= 2,
@@ -139,7 +139,7 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
     })
     return
   }
-  const known = [...common.keys.keys(), ...plugin.config.keys.keys(), ...original.keys()]
+  const known = [...common.keys.keys(), ...plugin.config.keys.keys(), ...javaKeys.keys()]
   const suggestion = intendedName(connector, name, known)
   if (
     suggestion === null &&
@@ -166,7 +166,7 @@ function intendedName(
   )
   const [, client = plugin.kind === 'sink' ? 'consumer' : 'producer', rest = name] =
     /^(producer|consumer|admin)\.(?:over\w*\.)?(.+)$/.exec(name) ?? []
-  const override = originalSettings(client).keys.has(rest) ? `${client}.override.${rest}` : null
+  const override = javaSettings(client).keys.has(rest) ? `${client}.override.${rest}` : null
   if (override !== null && rest !== name) return override
   if (/^schemas?\./.test(name) && prefixed.includes(`value.converter.${name}`))
     return `value.converter.${name}`
@@ -186,8 +186,8 @@ function commonNames({ plugin }: Component): readonly string[] {
 function namesOf(component: Component): readonly string[] {
   const { plugin } = component
   if (plugin === null) return ['type']
-  const original = originalSettings(plugin.className).keys.keys()
-  return [...commonNames(component), ...ownSettings(plugin).map(({ name }) => name), ...original]
+  const javaNames = javaSettings(plugin.className).keys.keys()
+  return [...commonNames(component), ...ownSettings(plugin).map(({ name }) => name), ...javaNames]
 }
 
 function checkComponentSetting(
@@ -204,7 +204,7 @@ function checkComponentSetting(
   )
     return
   const nearest = nearestName(own, known)
-  if (plugin === null || isStandIn(plugin)) {
+  if (plugin === null || isStub(plugin)) {
     if (plugin === null && nearest !== null)
       reportUnknown(connector, name, 'Connect', prefix + nearest)
     return
@@ -223,14 +223,14 @@ function checkComponentSetting(
 function checkOverrideName(connector: CheckedConnector, name: string): void {
   const { plugin, properties, worker, findings } = connector
   const [, client = '', own = ''] = OVERRIDE.exec(name) ?? []
-  const { keys } = originalSettings(client)
+  const { keys } = javaSettings(client)
   const used: readonly string[] = clientsOf(plugin, properties, worker.distributed.isExactlyOnce)
   // The worker also uses an admin client to read and alter offsets.
   if (client !== 'admin' && !used.includes(client)) {
     // Credentials and addresses were probably meant for the client that the connector does have.
     const other = client === 'producer' ? 'consumer' : 'producer'
     const isMisplaced =
-      originalSettings(other).keys.has(own) && !(`${other}.override.${own}` in properties)
+      javaSettings(other).keys.has(own) && !(`${other}.override.${own}` in properties)
     findings.add(
       'ignored',
       name,
@@ -261,7 +261,7 @@ function checkTopicCreationName(connector: CheckedConnector, name: string): void
       `${name} is a worker setting; in a connector it only makes topic.creation.default.partitions and .replication.factor required`,
     )
   } else if (prefix !== undefined) {
-    const known = [...GROUP_SETTINGS, ...originalSettings('topic').keys.keys()]
+    const known = [...GROUP_SETTINGS, ...javaSettings('topic').keys.keys()]
     const own = name.slice(prefix.length)
     const nearest = nearestName(own, known)
     if (nearest !== own)
@@ -325,7 +325,7 @@ function reportNotices(
       add('removed', inOriginal === 'ignored' ? message : renamed)
     } else if (kind === 'doubtful' || plugin.config.keys.has(name)) add('doubtful')
     else if (inOriginal === 'ignored') add('ignored')
-    else if (!originalSettings(plugin.className).keys.has(name)) {
+    else if (!javaSettings(plugin.className).keys.has(name)) {
       add('note', `${prefix}${name}: the value was not checked, because Kafkette does not use it`)
     }
   }

@@ -1,4 +1,4 @@
-// A stand-in accepts every setting, so that the rest of its connector can still be validated.
+// A stub accepts every setting, so that the rest of its connector can still be validated.
 import { distance } from 'fastest-levenshtein'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { ConnectError } from '../api/errors.ts'
@@ -26,7 +26,7 @@ export interface ClassSetting {
   readonly isInherited?: boolean
 }
 
-export function isStandIn(plugin: AnyPlugin): boolean {
+export function isStub(plugin: AnyPlugin): boolean {
   return plugin.config === NO_SETTINGS
 }
 
@@ -36,20 +36,20 @@ export function guessConnectorKind(properties: Properties): 'source' | 'sink' {
   return 'topics' in properties || 'topics.regex' in properties ? 'sink' : 'source'
 }
 
-/** Adds the stand-ins for the classes in the jars that Kafkette lacks, or must not run. */
+/** Adds the stubs for the classes in the jars that Kafkette lacks, or must not run. */
 export function addJarPlugins(
   plugins: Plugins,
-  standIns: readonly AnyPlugin[],
+  stubs: readonly AnyPlugin[],
   overruled: ReadonlySet<string>,
 ): Plugins {
-  if (standIns.length === 0) return plugins
+  if (stubs.length === 0) return plugins
   const kept = listAll(plugins).filter(({ className }) => !overruled.has(className))
   // Of a converter that is listed as a header converter too, the first entry must win.
-  return new Plugins([...kept, ...standIns].toReversed())
+  return new Plugins([...kept, ...stubs].toReversed())
 }
 
-/** Reports each class that is not installed, and returns the plugins with stand-ins for them. */
-export function addStandIns(
+/** Reports each class that is not installed, and returns the plugins with stubs for them. */
+export function addStubs(
   plugins: Plugins,
   settings: readonly ClassSetting[],
   findings: ConnectorFindings,
@@ -59,8 +59,8 @@ export function addStandIns(
   )
   for (const each of missing) reportMissing(each, plugins, findings)
   if (missing.length === 0) return plugins
-  // An installed plugin wins if a stand-in has the same simple name.
-  return new Plugins([...missing.map(createStandIn), ...listAll(plugins).toReversed()])
+  // An installed plugin wins if a stub has the same simple name.
+  return new Plugins([...missing.map(createStub), ...listAll(plugins).toReversed()])
 }
 
 /** Lists a class once for each kind of plugin that it is. */
@@ -107,7 +107,7 @@ function intendedClass({ className, kind }: ClassSetting, plugins: Plugins): str
   )
 }
 
-export function createStandIn({ className, kind }: Omit<JarClass, 'classPath'>): AnyPlugin {
+export function createStub({ className, kind }: Omit<JarClass, 'classPath'>): AnyPlugin {
   const base = { className, version: 'unknown', config: NO_SETTINGS, knowsSetting: () => true }
   const fail = (): never => {
     throw new ConnectError(`Kafkette does not have ${className}`)

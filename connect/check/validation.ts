@@ -17,7 +17,7 @@ import {
 } from './checked-connector.ts'
 import { findSubstitute, hasPlaceholder } from './placeholders.ts'
 import { createOfflinePlugins, NEUTRAL_CONVERTERS } from './offline-plugins.ts'
-import { originalProblem, originalSettings } from './java-rules.ts'
+import { javaProblem, javaSettings } from './java-rules.ts'
 import { reportError } from './reported-errors.ts'
 
 export const OVERRIDE = /^(producer|consumer|admin)\.override\.(.+)$/
@@ -38,8 +38,8 @@ export async function validate(connector: CheckedConnector): Promise<void> {
     reportError(connector, 'invalid', null, problemFromError(error))
     return
   }
-  checkOriginalRules(connector, componentOf(connector, ''))
-  for (const transform of connector.transforms) checkOriginalRules(connector, transform)
+  checkJavaRules(connector, componentOf(connector, ''))
+  for (const transform of connector.transforms) checkJavaRules(connector, transform)
   checkWhiteSpace(connector)
   checkDebeziumNames(connector)
   checkTopicCreation(connector)
@@ -102,15 +102,15 @@ async function checkCombinations(
   }
 }
 
-function checkOriginalRules(
+function checkJavaRules(
   connector: CheckedConnector,
   { plugin, prefix, settings }: Component,
 ): void {
   const { findings, worker } = connector
   for (const [name, text] of Object.entries(settings)) {
-    // An original may accept more names than the choices that it recommends.
+    // A Java plugin may accept more names than the choices that it recommends.
     if (plugin === null || plugin.config.keys.get(name)?.type === 'string') continue
-    const problem = originalProblem(plugin.className, name, text)
+    const problem = javaProblem(plugin.className, name, text)
     if (
       problem === null ||
       findings.has(({ kind, setting }) => kind === 'invalid' && setting === prefix + name)
@@ -138,7 +138,7 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
   const { plugin, properties, worker } = connector
   const used: readonly string[] = clientsOf(plugin, properties, worker.distributed.isExactlyOnce)
   if (!used.includes(client)) return true
-  const problem = originalProblem(client, own, text)
+  const problem = javaProblem(client, own, text)
   if (problem !== null) {
     // Validation parses an override, but only the client applies the validator.
     const isParsed = problem.kind !== 'wrong-type'
@@ -152,10 +152,10 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
 /** Kafka trims most values. Java's class loader and Debezium get them as they are written. */
 function checkWhiteSpace({ plugin, properties, worker, findings, jars }: CheckedConnector): void {
   const isDebezium = plugin.kind === 'source' && plugin.className.startsWith('io.debezium.')
-  const original = originalSettings(plugin.className).keys
+  const javaKeys = javaSettings(plugin.className).keys
   for (const [name, text] of Object.entries(properties)) {
     if (text.trim() === text || text.trim() === '') continue
-    const { type = '' } = plugin.config.keys.get(name) ?? original.get(name) ?? {}
+    const { type = '' } = plugin.config.keys.get(name) ?? javaKeys.get(name) ?? {}
     const isRejected =
       /^(?:connector\.class|\w+\.converter)$/.test(name) ||
       (isDebezium &&
@@ -203,7 +203,7 @@ function checkTopicCreation(connector: CheckedConnector): void {
   const { plugin, properties, worker } = connector
   if (plugin.kind !== 'source' || !worker.config.config.boolean('topic.creation.enable')) return
   for (const [name, text] of Object.entries(properties)) {
-    const problem = originalProblem(
+    const problem = javaProblem(
       'topic',
       /^topic\.creation\.[^.]+\.(.+)/.exec(name)?.[1] ?? '',
       text,

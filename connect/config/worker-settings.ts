@@ -71,7 +71,7 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
   setting('kafkette.strict', 'boolean', false, {
     importance: 'low',
     documentation:
-      'Whether bundled plugins ignore, reject or fail on everything that their Java originals do. Otherwise each such case causes a warning. Specific to Kafkette.',
+      'Whether bundled plugins ignore, reject or fail on everything that the Java plugins do. Otherwise each such case causes a warning. Specific to Kafkette.',
   }),
   setting('kafkette.allow.aws', 'boolean', true, {
     importance: 'low',

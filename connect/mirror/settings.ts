@@ -216,9 +216,9 @@ const CUSTOM_CLASS = 'Kafkette cannot load Java classes.'
 /** Dedicated mode gives one config to all three connectors, so each accepts the others' settings. */
 const SHARED: Pick<
   SettingsDefinition<SettingTable>,
-  'original' | 'families' | 'ineffective' | 'unsupported'
+  'javaPlugin' | 'families' | 'ineffective' | 'unsupported'
 > = {
-  original: 'Apache Kafka',
+  javaPlugin: 'Apache Kafka',
   families: [
     Object.keys({ ...SOURCE, ...CHECKPOINT, ...HEARTBEAT }).join(' '),
     ...['source', 'target'].map((side) =>
@@ -267,7 +267,7 @@ const SHARED: Pick<
 
 export const sourceSettings = new ConnectorSettings({
   ...SHARED,
-  rejectedByOriginal: fractionalIntervals,
+  rejectedByJava: fractionalIntervals,
   settings: named(SOURCE),
   warn: (values, properties) =>
     values.enabled ? [...removedNameWarnings(properties), ...namingWarnings(values)] : [],
@@ -290,7 +290,7 @@ export const sourceSettings = new ConnectorSettings({
 
 export const checkpointSettings = new ConnectorSettings({
   ...SHARED,
-  rejectedByOriginal: fractionalIntervals,
+  rejectedByJava: fractionalIntervals,
   settings: named(CHECKPOINT),
   check: (values, properties) => {
     if (!values.enabled) return []
@@ -303,7 +303,7 @@ export const checkpointSettings = new ConnectorSettings({
 
 export const heartbeatSettings = new ConnectorSettings({
   ...SHARED,
-  rejectedByOriginal: fractionalIntervals,
+  rejectedByJava: fractionalIntervals,
   settings: named(HEARTBEAT),
   check: (values, properties) => flowProblems(values, properties, ['target']),
 })

@@ -1,6 +1,6 @@
 import {
   ConnectError,
-  followsOriginal,
+  followsJava,
   reportsErrantRecords,
   strictModeProblem,
   ToleratedError,
@@ -13,32 +13,28 @@ import {
 type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
 
 /**
- * What the Java original does with a bad record under `errors.tolerance=all`. One that `reports`
+ * What the Java connector does with a bad record under `errors.tolerance=all`. One that `reports`
  * fails unless the connector has a dead letter queue or an error log.
  */
-export type OriginalTolerance = 'skips' | 'reports' | 'fails'
+export type JavaTolerance = 'skips' | 'reports' | 'fails'
 
-const DIFFERENCES = {
-  reports:
-    'errors.tolerance=all skips a bad record here, but the original fails the task unless the connector also has errors.deadletterqueue.topic.name or errors.log.enable=true',
-  fails:
-    'errors.tolerance=all covers a bad record here, but the original fails the task on this kind of record',
+export interface JavaSink {
+  readonly name: string
+  readonly tolerance: JavaTolerance
 }
+
+const TOLERANT_SINK: JavaSink = { name: 'the Java connector', tolerance: 'skips' }
 
 /** Applies `errors.tolerance` to the records that a sink cannot write. */
 export class BadRecords {
   readonly areTolerated: boolean
   readonly #context: ReportingContext
-  readonly #original: OriginalTolerance
+  readonly #javaSink: JavaSink
 
-  constructor(
-    properties: Properties,
-    context: ReportingContext,
-    original: OriginalTolerance = 'skips',
-  ) {
+  constructor(properties: Properties, context: ReportingContext, javaSink = TOLERANT_SINK) {
     this.areTolerated = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
     this.#context = context
-    this.#original = original
+    this.#javaSink = javaSink
   }
 
   /** Whether the connector has a dead letter queue or an error log. */
@@ -47,12 +43,17 @@ export class BadRecords {
   }
 
   /** Throws in strict mode if only Kafkette would tolerate this error. Otherwise it warns once. */
-  compareWithOriginal(error: Error, original = this.#original): void {
-    if (!this.areTolerated || original === 'skips') return
-    if (original === 'reports' && this.areReported) return
-    if (!followsOriginal(this.#context, DIFFERENCES[original])) return
-    const message = `${strictModeProblem(DIFFERENCES[original])}. ${error.message}`
-    throw new ConnectError(message, { cause: error })
+  compareWithJava(error: Error, tolerance = this.#javaSink.tolerance): void {
+    if (!this.areTolerated || tolerance === 'skips') return
+    if (tolerance === 'reports' && this.areReported) return
+
+    const { name } = this.#javaSink
+    const difference =
+      tolerance === 'reports'
+        ? `errors.tolerance=all skips a bad record here, but ${name} fails the task unless the connector also has errors.deadletterqueue.topic.name or errors.log.enable=true`
+        : `errors.tolerance=all covers a bad record here, but ${name} fails the task on this kind of record`
+    if (!followsJava(this.#context, difference)) return
+    throw new ConnectError(`${strictModeProblem(difference)}. ${error.message}`, { cause: error })
   }
 
   /**
@@ -61,7 +62,7 @@ export class BadRecords {
    * the dead letter queue, so the caller need not.
    */
   report(record: SinkRecord, error: Error): void {
-    this.compareWithOriginal(error)
+    this.compareWithJava(error)
     const reporter = this.#context.errantRecords
     if (reporter !== null) {
       // The worker fails the task if the write fails.
@@ -80,8 +81,8 @@ export class BadRecords {
 export class PreviewBadRecords extends BadRecords {
   readonly #properties: Properties
 
-  constructor(properties: Properties, context: PluginContext, original?: OriginalTolerance) {
-    super(properties, { ...context, errantRecords: null }, original)
+  constructor(properties: Properties, context: PluginContext, javaSink?: JavaSink) {
+    super(properties, { ...context, errantRecords: null }, javaSink)
     this.#properties = properties
   }
 
@@ -90,7 +91,7 @@ export class PreviewBadRecords extends BadRecords {
   }
 
   override report(_record: SinkRecord, error: Error): never {
-    this.compareWithOriginal(error)
+    this.compareWithJava(error)
     throw this.areTolerated ? new ToleratedError(error.message, { cause: error }) : error
   }
 }

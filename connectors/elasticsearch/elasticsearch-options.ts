@@ -23,6 +23,7 @@ export function readElasticsearchOptions(properties: Properties): SearchSinkOpti
   const resources = settings[RESOURCE_MAPPING]
   return {
     product: 'Elasticsearch',
+    javaName: "Confluent's Elasticsearch sink",
     settings,
     tls: readTls(settings, properties, TLS_PREFIX),
     compressesRequests: settings['connection.compression'],
@@ -30,7 +31,7 @@ export function readElasticsearchOptions(properties: Properties): SearchSinkOpti
     batchBytes: settings['bulk.size.bytes'] < 0 ? Infinity : settings['bulk.size.bytes'],
     existingResources: resources.length === 0 ? null : parseResourceMapping(resources),
     requiresAliases: settings['external.resource.usage'].toUpperCase().startsWith('ALIAS'),
-    originalTracksOffsets: settings['flush.synchronously'].toLowerCase() !== 'true',
+    javaTracksOffsets: settings['flush.synchronously'].toLowerCase() !== 'true',
     dataStream: isStream ? timestampFromFields(settings['data.stream.timestamp.field']) : null,
     isUpsert,
     keylessIdStrategy: hasServerIds ? 'none' : 'topic.partition.offset',

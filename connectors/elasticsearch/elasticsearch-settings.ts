@@ -118,7 +118,7 @@ const SETTINGS = {
 export type ElasticsearchValues = ValuesOf<typeof SETTINGS>
 
 export const elasticsearchSettings = new ConnectorSettings({
-  original: "Confluent's Elasticsearch sink 15.1.3",
+  javaPlugin: "Confluent's Elasticsearch sink 15.1.3",
   settings: SETTINGS,
   families: [
     `${TLS_PREFIX}ssl.provider ${TLS_PREFIX}ssl.trustmanager.algorithm ${TLS_PREFIX}ssl.engine.factory.class`,
@@ -126,7 +126,7 @@ export const elasticsearchSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'type.name topic.index.map auto.create.indices.at.start',
-      inOriginal: 'ignored',
+      inJava: 'ignored',
       reason: "Current versions of Confluent's connector do not have this setting either.",
     },
     {
@@ -148,7 +148,7 @@ export const elasticsearchSettings = new ConnectorSettings({
       ...dataStreamRules(values),
       ...resourceRules(values, properties),
     ]),
-  rejectedByOriginal: (values) => violationsOf(originalRules(values)),
+  rejectedByJava: (values) => violationsOf(javaRules(values)),
 })
 
 export function usesDataStreams(values: ElasticsearchValues): boolean {
@@ -192,7 +192,7 @@ function generalRules(values: ElasticsearchValues, properties: Properties): read
   ]
 }
 
-function originalRules(values: ElasticsearchValues): readonly SettingRule[] {
+function javaRules(values: ElasticsearchValues): readonly SettingRule[] {
   const hasPath = (url: string): boolean => (parseNodeUrl(url)?.pathname ?? '/') !== '/'
   const atMost = (
     name: 'connection.timeout.ms' | 'read.timeout.ms',

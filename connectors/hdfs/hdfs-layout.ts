@@ -30,7 +30,7 @@ export async function createHdfsLayout(
     rotatesOnPartitionChange: false,
     sharesSchema: true,
     maxOpenFiles: Infinity,
-    originalTolerance: 'fails',
+    javaSink: { name: "Confluent's HDFS sink", tolerance: 'fails' },
     isIgnored: (record) => {
       checkLimits(record)
       return false

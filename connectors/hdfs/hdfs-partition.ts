@@ -123,7 +123,7 @@ export class HdfsPartition implements PartitionStore {
     throw new RetriableConnectError(CLAIMED)
   }
 
-  /** Continues after files that the original connector has written. */
+  /** Continues after files that Confluent's sink has written. */
   async #findOffsetInFileNames(): Promise<number> {
     const { topic, partition, topicsDirectory } = this.#options
     const prefix = `${topic}+${partition}+`

@@ -47,7 +47,8 @@ export async function createHdfsPreview(
           resource: `the write-ahead log ${resolve(paths.logsDirectory, topic)} on ${origin}`,
           setting: 'logs.dir',
           harm: 'doubtful',
-          consequence: 'In the Java original, only one of the sinks can hold the lease on the log',
+          consequence:
+            "With Confluent's HDFS sink, only one of the sinks can hold the lease on the log",
         },
       ])
 

@@ -45,7 +45,7 @@ const SETTINGS = {
 export type HdfsValues = ValuesOf<typeof SETTINGS>
 
 export const hdfsSettings = new ConnectorSettings({
-  original: "Confluent's HDFS sink 10.2.17",
+  javaPlugin: "Confluent's HDFS sink 10.2.17",
   settings: SETTINGS,
   removed: { 'scrub.invalid.names': null },
   ineffective: [
@@ -62,10 +62,14 @@ export const hdfsSettings = new ConnectorSettings({
         'connect.hdfs.principal connect.hdfs.keytab hdfs.namenode.principal kerberos.ticket.renew.period.ms',
       reason: 'It applies only to Kerberos.',
     },
-    { names: 'file.delim', reason: 'As in the original, file names use "+".', accepted: ['+'] },
+    {
+      names: 'file.delim',
+      reason: `As in Confluent's HDFS sink, file names use "+".`,
+      accepted: ['+'],
+    },
     {
       names: 'parquet.codec',
-      reason: 'As in the original, Parquet uses Snappy.',
+      reason: "As in Confluent's HDFS sink, Parquet uses Snappy.",
       accepted: ['snappy'],
     },
     { names: 'schema.cache.size', reason: 'The setting is named schemas.cache.config.' },
@@ -90,7 +94,7 @@ export const hdfsSettings = new ConnectorSettings({
       ],
     },
   ],
-  rejectedByOriginal: (values) => findStorageRejections(values),
+  rejectedByJava: (values) => findStorageRejections(values),
   check: (values) => [
     ...checkUrl(values),
     ...checkStorage(values),

@@ -12,7 +12,7 @@ const REQUEST_TIMEOUT_MS = 60_000
 /** A larger file is completed by APPEND requests. */
 const PART_BYTES = 16 * 1024 * 1024
 const NOT_FOUND = 'FileNotFoundException'
-/** The original retries every HDFS error. These are the ones that waiting does not fix. */
+/** Confluent's sink retries every HDFS error. These are the ones that waiting does not fix. */
 const FATAL_EXCEPTIONS = new Set([
   'AccessControlException',
   'AuthorizationException',

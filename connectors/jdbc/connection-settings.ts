@@ -78,9 +78,9 @@ export const CONNECTION_SETTINGS = {
 
 export type ConnectionValues = ValuesOf<typeof CONNECTION_SETTINGS>
 
-/** What both connectors say about their original. */
-export const ORIGINAL = {
-  original: "Confluent's JDBC connector 10.9.7",
+/** The part of the settings definition that the source and the sink share. */
+export const JAVA_DEFINITION = {
+  javaPlugin: "Confluent's JDBC connector 10.9.7",
   // Confluent merged the complex types, and reverted them before this release.
   removed: { 'query.timeout.ms': null, 'sql.complex.types.enable': null },
 }

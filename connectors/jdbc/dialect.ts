@@ -46,9 +46,9 @@ export interface ColumnMapping {
   readonly complex?: 'json' | 'hstore' | ColumnMapping
   readonly precision?: number
   readonly scale?: number
-  /** How the original reads the column differently. It continues "The column NAME". */
+  /** How the Java connector reads the column differently. It continues "The column NAME". */
   readonly difference?: string
-  /** Like `difference`, for one value. It returns null if the original reads the value alike. */
+  /** Like `difference`, for one value. It returns null if the Java connector reads the value alike. */
   readonly differenceOf?: (cell: Exclude<Cell, null>) => string | null
   /** Converts the database's notation for a value to the common one. */
   readonly normalize?: (cell: Exclude<Cell, null>) => Cell

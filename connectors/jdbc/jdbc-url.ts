@@ -18,11 +18,11 @@ export interface PostgresTarget {
   readonly settings: Pairs
   /** False for connection poolers that cannot track prepared statements. */
   readonly mayPrepare: boolean
-  /** `stringtype=unspecified`: the original's driver sends strings without a type. */
+  /** `stringtype=unspecified`: the JDBC driver sends strings without a type. */
   readonly hasUntypedStrings: boolean
-  /** `reWriteBatchedInserts`: the original's driver merges the inserts of a batch. */
+  /** `reWriteBatchedInserts`: the JDBC driver merges the inserts of a batch. */
   readonly rewritesInserts: boolean
-  /** `readOnly`: the original's driver starts read-only transactions. */
+  /** `readOnly`: the JDBC driver starts read-only transactions. */
   readonly isReadOnly: boolean
 }
 
@@ -49,7 +49,7 @@ export interface MysqlTarget {
   /** `transformedBitIsBoolean`: Connector/J reports TINYINT(1) as a boolean. */
   readonly isTinyIntBoolean: boolean
   readonly isYearDate: boolean
-  /** The original's driver prepares statements on the server, whose results are binary. */
+  /** The JDBC driver prepares statements on the server, whose results are binary. */
   readonly hasBinaryResults: boolean
   readonly zeroDates: 'exception' | 'null' | 'round'
 }

@@ -1,4 +1,4 @@
-// Finds the settings that work here, and that the original or its driver rejects or reads otherwise.
+// Finds the settings that work here, and that Confluent's connector or its driver rejects or reads otherwise.
 import {
   strictModeProblem,
   type PluginMode,
@@ -19,7 +19,7 @@ interface ParameterRule {
   readonly role?: Role
 }
 
-/** The original accepts these choices in lower case or in upper case. */
+/** Confluent's connector accepts these choices in lower case or in upper case. */
 const SINGLE_CASE_SETTINGS = {
   source: ['numeric.mapping', 'timestamp.granularity'],
   sink: ['insert.mode', 'pk.mode', 'table.types', 'date.timezone', 'timestamp.precision.mode'],
@@ -69,31 +69,33 @@ const LOSSY_PARAMETERS: Readonly<Record<string, readonly ParameterRule[]>> = {
       names: /^characterSetResults$/,
       role: 'source',
       accepts: (value) => /^(?:utf|null$|$)/i.test(value),
-      problem: 'is ignored here, but the original reads ? for a character outside that encoding.',
+      problem:
+        "is ignored here, but Confluent's JDBC connector reads ? for a character outside that encoding.",
     },
     {
       names: /^(?:characterEncoding|connectionCollation)$/,
       role: 'sink',
       accepts: (value) => /^(?:utf|$)/i.test(value),
-      problem: 'is ignored here, but the original writes ? for a character outside that encoding.',
+      problem:
+        "is ignored here, but Confluent's JDBC connector writes ? for a character outside that encoding.",
     },
     {
       names: /^sendFractionalSeconds(?:ForTime)?$/,
       role: 'sink',
       accepts: (value) => /^(?:true|yes)$/i.test(value),
-      problem: 'is ignored here, but the original drops the fraction of a second.',
+      problem: "is ignored here, but Confluent's JDBC connector drops the fraction of a second.",
     },
   ],
 }
 
-export class OriginalSettings {
+export class SettingDifferences {
   readonly #role: Role
 
   constructor(role: Role) {
     this.#role = role
   }
 
-  /** The settings with which the original does not start. */
+  /** The settings with which Confluent's connector does not start. */
   rejected(values: ConnectionValues, properties: Properties): readonly SettingProblem[] {
     const problems: SettingProblem[] = []
     const add = (name: string, problem: string): void =>
@@ -115,7 +117,7 @@ export class OriginalSettings {
     return [...problems, ...this.#apply(VALIDATED_PARAMETERS[scheme], parameters)]
   }
 
-  /** In strict mode, the settings that give another result in the original. */
+  /** In strict mode, the settings that give another result in Confluent's connector. */
   problems(values: ConnectionValues, properties: Properties, mode: PluginMode): SettingProblem[] {
     if (mode.strict !== true) return []
     return this.#differences(values, properties).map(({ name, message }) => ({
@@ -138,13 +140,13 @@ export class OriginalSettings {
       // These do not affect the result, and Connector/J reads the login in any case.
       if (/^ApplicationName$|Timeout$|^(?:user|password)$/.test(name)) continue
       const problem =
-        "is written in another case. It applies here, but the original's driver ignores it."
+        "is written in another case. It applies here, but the driver of Confluent's JDBC connector ignores it."
       problems.push(parameterProblem(name, problem))
     }
 
     const zone = values['db.timezone']
     if (/^UTC?[+-]/.test(zone) && findTimeZone(zone) !== UTC) {
-      const message = `db.timezone=${zone} applies here, but on Java 17 the original reads it as UTC. Write ${zone.replace(/^UTC?/, 'GMT')}.`
+      const message = `db.timezone=${zone} applies here, but on Java 17 Confluent's JDBC connector reads it as UTC. Write ${zone.replace(/^UTC?/, 'GMT')}.`
       problems.push({ name: 'db.timezone', message })
     }
     return problems

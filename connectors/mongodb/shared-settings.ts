@@ -13,7 +13,7 @@ import { isDocument, type BsonDocument, type BsonValue } from '../databases/bson
 import { parseBsonDocument, parseBsonValue } from '../databases/bson/json-parser.ts'
 import { parseMongoUri } from '../databases/mongodb-uri.ts'
 
-export const ORIGINAL = 'mongo-kafka-connect 2.0.1'
+export const JAVA_CONNECTOR = 'mongo-kafka-connect 2.0.1'
 export const PACKAGE = 'com.mongodb.kafka.connect'
 
 type Setting<Type, Default> = SettingOptions & { readonly type: Type; readonly default: Default }
@@ -84,7 +84,7 @@ export function implementedClass<Name extends string>(
   )
 }
 
-/** A setting that names one of the original's classes. The default is the first of `names`. */
+/** A setting that names one of MongoDB's connector's classes. The default is the first of `names`. */
 export function classSetting(
   prefix: string,
   names: readonly [string, ...string[]],
@@ -108,7 +108,7 @@ export function parseListSetting(text: string): BsonDocument[] {
   throw new ConfigError('Expected a JSON array of documents')
 }
 
-/** If the text is invalid, the original tries again with every backslash escaped. */
+/** If the text is invalid, MongoDB's connector tries again with every backslash escaped. */
 function withLiteralBackslashes<T>(text: string, parse: (text: string) => T): T {
   const escaped = text.replaceAll('\\', '\\\\')
   const needsEscapes =
@@ -116,7 +116,7 @@ function withLiteralBackslashes<T>(text: string, parse: (text: string) => T): T 
   return parse(needsEscapes ? escaped : text)
 }
 
-/** The original's driver is older than the one that made this slash optional. */
+/** The driver of MongoDB's connector is older than the one that made this slash optional. */
 function checkUri(text: string): void {
   parseMongoUri(text)
   if (/^[^/]+\/\/[^/]*\?/.test(text))

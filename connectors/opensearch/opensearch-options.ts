@@ -27,6 +27,7 @@ export function readOpenSearchOptions(properties: Properties): SearchSinkOptions
   const isMapped = settings['existing.resource.type'].toLowerCase() !== 'none'
   return {
     product: 'OpenSearch',
+    javaName: "Aiven's OpenSearch sink",
     settings,
     tls: tls && { ...tls, rejectUnauthorized: !settings['connection.trust.all.certificates'] },
     compressesRequests: false,
@@ -34,7 +35,7 @@ export function readOpenSearchOptions(properties: Properties): SearchSinkOptions
     batchBytes: Infinity,
     existingResources: isMapped ? parseResourceMapping(settings[RESOURCE_MAPPING]) : null,
     requiresAliases: false,
-    originalTracksOffsets: false,
+    javaTracksOffsets: false,
     dataStream: isStream ? templatedDataStream(settings) : null,
     isUpsert: settings['index.write.method'].toLowerCase() === 'upsert',
     keylessIdStrategy: settings['key.ignore.id.strategy'].toLowerCase() as IdStrategy,

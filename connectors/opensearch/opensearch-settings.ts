@@ -92,19 +92,19 @@ const SETTINGS = {
 export type OpenSearchValues = ValuesOf<typeof SETTINGS>
 
 export const openSearchSettings = new ConnectorSettings({
-  original: "Aiven's OpenSearch sink 4.0.1",
+  javaPlugin: "Aiven's OpenSearch sink 4.0.1",
   settings: SETTINGS,
   // Aiven added these after that release.
   removed: { 'existing.resource.type': null, [RESOURCE_MAPPING]: null },
   ineffective: [
     {
       names: 'index.prefix index.suffix type.name',
-      inOriginal: 'ignored',
+      inJava: 'ignored',
       reason: "Aiven's connector does not have it either. Rename indices with RegexRouter.",
     },
     {
       names: 'write.method',
-      inOriginal: 'ignored',
+      inJava: 'ignored',
       reason: "Aiven's connector does not have it either. Use index.write.method.",
     },
   ],

@@ -56,7 +56,7 @@ export async function createS3Layout(
   return {
     context,
     values,
-    originalTolerance: 'reports',
+    javaSink: { name: "Confluent's S3 sink", tolerance: 'reports' },
     format: await load(optionsOf('format.class')),
     sideFiles,
     partitioner,
@@ -93,21 +93,21 @@ function skipNullValue(
   if (!badRecords.areTolerated) {
     rejectDifference(
       context,
-      'A null value is ignored here. The original reports it as an error, which fails the task unless errors.tolerance=all or report.null.values.to.dlq=false',
+      "A null value is ignored here. Confluent's S3 sink reports it as an error, which fails the task unless errors.tolerance=all or report.null.values.to.dlq=false",
     )
   } else {
     badRecords.report(record, new DataError('Skipping null value record.'))
   }
 }
 
-/** The original takes every key with this text for a file of tombstones, whatever its settings are. */
+/** Confluent's sink takes every key with this text for a file of tombstones, whatever its settings are. */
 function checkTombstoneName(directory: string, values: S3Values, context: PluginContext): void {
   const name = values['tombstone.encoded.partition']
   if (!directory.includes(name) && !values['topics.dir'].includes(name)) return
 
   rejectDifference(
     context,
-    `The object key of a value contains "${name}", which fails the original's task. Set tombstone.encoded.partition to another name`,
+    `The object key of a value contains "${name}", which fails the task of Confluent's S3 sink. Set tombstone.encoded.partition to another name`,
   )
 }
 

@@ -230,7 +230,7 @@ const SETTINGS = {
 export type S3Values = ValuesOf<typeof SETTINGS>
 
 export const s3Settings = new ConnectorSettings({
-  original: "Confluent's S3 sink 12.1.9",
+  javaPlugin: "Confluent's S3 sink 12.1.9",
   settings: SETTINGS,
   removed: { 'scrub.invalid.names': null },
   ineffective: [
@@ -267,7 +267,7 @@ export const s3Settings = new ConnectorSettings({
     },
     { names: 's3.proxy.*', reason: 'The connector connects to the server directly.' },
   ],
-  rejectedByOriginal: findRejections,
+  rejectedByJava: findRejections,
   check: (values) => [
     ...checkStorage(values),
     ...checkS3Format(values),
@@ -318,7 +318,7 @@ function checkCombinations(values: S3Values): SettingProblem[] {
     'store.url',
     url !== '' && !(/^https?:\/\/[^@?#]+$/i.test(url) && URL.canParse(url)),
     'must be an http:// or https:// URL without credentials or a query',
-    // The original adds a missing scheme.
+    // Confluent's sink adds a missing scheme.
     /^[\w.-]+$/.test(url) ? 'unsupported' : undefined,
   )
   reject(

@@ -1,4 +1,4 @@
-import { followsOriginal, type PluginContext } from '../../connect/api/index.ts'
+import { followsJava, type PluginContext } from '../../connect/api/index.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { extractorKind, partitionerKind } from '../storage/partitioners/partitioner-settings.ts'
 import type { FinishedBatch, FinishedFile, Overlap } from '../storage/store.ts'
@@ -10,8 +10,7 @@ import type { S3Values } from './s3-settings.ts'
 
 const END_OFFSET = 'kafka-end-offset'
 const START_TIMESTAMP = 'kafka-start-timestamp'
-const TAG_DIFFERENCE =
-  'A value in s3.object.tagging.key.value.pairs contains ":". The original truncates it there'
+const TAG_DIFFERENCE = `A value in s3.object.tagging.key.value.pairs contains ":". Confluent's S3 sink truncates it there`
 
 /**
  * Stores each record once, in one of two ways. If rotation is deterministic, a replay overwrites
@@ -112,7 +111,7 @@ export class S3Store implements Store {
     const tags = new Map<string, string>(names.map((name) => [name, String(file[name])]))
     for (const pair of this.#values['s3.object.tagging.key.value.pairs']) {
       const [key = '', value = '', ...rest] = pair.split(':')
-      const isTruncated = rest.length > 0 && followsOriginal(this.#context, TAG_DIFFERENCE)
+      const isTruncated = rest.length > 0 && followsJava(this.#context, TAG_DIFFERENCE)
       tags.set(key, isTruncated ? value : [value, ...rest].join(':'))
     }
     return tags
@@ -132,7 +131,7 @@ function metadataOf({ endOffset, startTimestampMs }: FinishedFile): ObjectMetada
 
 /**
  * Returns null if there is no object, or if it starts with another record because the topic has
- * been recreated. An object from the original connector is only known to have its first record.
+ * been recreated. An object from Confluent's sink is only known to have its first record.
  */
 function endOffsetOf(metadata: ObjectMetadata | null, file: FinishedFile): number | null {
   if (metadata === null) return null

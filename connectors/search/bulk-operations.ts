@@ -2,7 +2,7 @@ import { parseInteger } from '../../src/base/int64.ts'
 import {
   ConnectError,
   DataError,
-  followsOriginal,
+  followsJava,
   formattingSchema,
   inferSchemaType,
   Instant,
@@ -19,13 +19,13 @@ import { followsConfluent, type IdStrategy, type SearchSinkOptions } from './sin
 
 const MAX_ID_BYTES = 512
 const RETRIES_ON_CONFLICT = 5
-const VERSIONED_DELETE =
-  'A delete after upserts always applies here. The original gives it the offset as a version, and loses it if the document has a higher one'
+const describeVersionedDelete = (javaName: string): string =>
+  `A delete after upserts always applies here. ${javaName} gives it the offset as a version, and loses it if the document has a higher one`
 const DATE_KEY =
-  "A key that is a date or time is invalid here, but the original uses the text of Java's Date as the ID"
+  "A key that is a date or time is invalid here, but Confluent's Elasticsearch sink uses the text of Java's Date as the ID"
 const DATE_MATH =
-  'An index name with date math is invalid here, but the original lets the server resolve it'
-const LONG_UPSERT_ID = `An upsert whose ID exceeds ${MAX_ID_BYTES} bytes is malformed here, but the original sends it, and Elasticsearch 7 accepts it`
+  "An index name with date math is invalid here, but Confluent's Elasticsearch sink lets the server resolve it"
+const LONG_UPSERT_ID = `An upsert whose ID exceeds ${MAX_ID_BYTES} bytes is malformed here, but Confluent's Elasticsearch sink sends it, and Elasticsearch 7 accepts it`
 
 /** A record that fails a task of Confluent's connector, whatever its settings. */
 export class UnsendableRecordError extends DataError {}
@@ -76,8 +76,7 @@ export class OperationBuilder {
     }
 
     const isDateMath = options.product === 'Elasticsearch' && /^<[^,*]+>$/.test(index)
-    const problem =
-      isDateMath && followsOriginal(context, DATE_MATH) ? null : indexNameProblem(index)
+    const problem = isDateMath && followsJava(context, DATE_MATH) ? null : indexNameProblem(index)
     if (problem !== null) {
       throw new UnsendableRecordError(`Invalid index name ${quoted(index)}: ${problem}`)
     }
@@ -106,7 +105,9 @@ export class OperationBuilder {
     if (routing !== null) target += `,"routing":${quoted(routing)}`
     // Upserts have internal versions, which an offset cannot be compared with.
     const isVersioned =
-      !isUpsert || (document === null && followsOriginal(this.#context, VERSIONED_DELETE))
+      !isUpsert ||
+      (document === null &&
+        followsJava(this.#context, describeVersionedDelete(this.#options.javaName)))
     if (isKeyed && isVersioned && dataStream === null) {
       target += `,"version":${this.#versionOf(record)},"version_type":"external"`
     }
@@ -134,7 +135,7 @@ export class OperationBuilder {
     const { key, keySchema } = record
     const isDate =
       key instanceof Instant && keySchema !== null && this.#options.product === 'Elasticsearch'
-    return isDate && followsOriginal(this.#context, DATE_KEY) ? javaText(key) : keyText(record)
+    return isDate && followsJava(this.#context, DATE_KEY) ? javaText(key) : keyText(record)
   }
 
   #offsetIdOf({ topic, originalTopic, kafkaPartition, offset }: SinkRecord): string {

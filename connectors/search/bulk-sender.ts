@@ -12,8 +12,8 @@ import {
 import type { ErrorHandling, SearchSinkOptions } from './sink-options.ts'
 
 const VERSION_CONFLICT = 'version_conflict_engine_exception'
-const UPSERT_CONFLICT =
-  'An upsert with a version conflict is retried here, but the original does not apply it'
+const describeUpsertConflict = (javaName: string): string =>
+  `An upsert with a version conflict is retried here, but ${javaName} does not apply it`
 /** Elasticsearch 8 reports `document_parsing_exception` where 7 has `mapper_parsing_exception`. */
 const MALFORMED: ReadonlySet<string | undefined> = new Set([
   'action_request_validation_exception',
@@ -60,7 +60,7 @@ export class BulkSender {
           const remedy = response.status === 413 ? '. Reduce bulk.size.bytes or batch.size' : ''
           rejectDifference(
             this.#context,
-            `A batch that is rejected with HTTP ${response.status} is split here, but fails the original's task${remedy}`,
+            `A batch that is rejected with HTTP ${response.status} is split here, but fails the task of Confluent's Elasticsearch sink${remedy}`,
           )
         }
         return await this.#sendInHalves(operations, documentProblem, isRepeat)
@@ -134,11 +134,12 @@ export class BulkSender {
       }
       const problem = `${product} rejected a document for "${operation.index}" with HTTP ${status}, ${describeError(error)}`
       if (isRetriableStatus(status) || (isConflict && isUpsert)) {
-        if (isConflict) rejectDifference(this.#context, UPSERT_CONFLICT)
+        if (isConflict)
+          rejectDifference(this.#context, describeUpsertConflict(this.#options.javaName))
         else if (product === 'Elasticsearch') {
           rejectDifference(
             this.#context,
-            `A document that was rejected with HTTP ${status} is retried here, but fails the original's task`,
+            `A document that was rejected with HTTP ${status} is retried here, but fails the task of Confluent's Elasticsearch sink`,
           )
         }
         retryReason ??= problem

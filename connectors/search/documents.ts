@@ -3,7 +3,7 @@ import {
   DECIMAL_NAME,
   decimalText,
   FLOAT64_SCHEMA,
-  followsOriginal,
+  followsJava,
   isList,
   isMap,
   rejectDifference,
@@ -33,11 +33,13 @@ export interface DocumentFormat {
   readonly hasCompactMaps: boolean
   /** The server parses the numbers of an upsert as doubles, and stores the rounded values. */
   readonly isUpsert: boolean
+  readonly javaName: string
 }
 
-const ROUNDED = 'A Decimal keeps its digits here, but the original rounds it to a double'
-const DEFAULT_ITEM =
-  'A null Decimal in an array or a map becomes its default here, but the original cannot convert it'
+const describeRounding = (javaName: string): string =>
+  `A Decimal keeps its digits here, but ${javaName} rounds it to a double`
+const describeNullItem = (javaName: string): string =>
+  `A null Decimal in an array or a map becomes its default here, but ${javaName} cannot convert it`
 const WRITER = new JsonWriter({ hasNumericDecimals: false, replacesNull: true })
 
 /** Writes record values as JSON documents. */
@@ -77,7 +79,9 @@ export class DocumentEncoder {
         if (!(value instanceof Decimal)) return null
         const text = decimalText(value)
         const isExact = fitsDouble(value, text)
-        const isRounded = isExact ? this.#context.strict : followsOriginal(this.#context, ROUNDED)
+        const isRounded = isExact
+          ? this.#context.strict
+          : followsJava(this.#context, describeRounding(this.#format.javaName))
         if (isRounded === true) return WRITER.value(FLOAT64_SCHEMA, Number(text))
         return isUpsert && !isExact ? `"${text}"` : text
       }
@@ -92,7 +96,7 @@ export class DocumentEncoder {
     const encode = this.#compile(schema)
     if (schema.name !== DECIMAL_NAME || schema.defaultValue === null) return encode
     return (value) => {
-      if (value === null) rejectDifference(this.#context, DEFAULT_ITEM)
+      if (value === null) rejectDifference(this.#context, describeNullItem(this.#format.javaName))
       return encode(value)
     }
   }

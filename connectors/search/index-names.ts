@@ -1,6 +1,6 @@
 const MAX_NAME_BYTES = 255
 
-/** The conversion of both original connectors. `leading` matches the character that is dropped. */
+/** The conversion of both Java connectors. `leading` matches the character that is dropped. */
 export function topicToIndex(topic: string, leading: RegExp): string {
   const name = topic.toLowerCase().slice(0, MAX_NAME_BYTES).replace(leading, '')
   return name === '.' || name === '..' ? 'dot'.repeat(name.length) : name

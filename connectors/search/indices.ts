@@ -27,13 +27,13 @@ const FIELD_TYPES = {
 } as const
 
 export const LEADING_TOMBSTONE =
-  "A tombstone may be the first record for an index without a mapping here, but that fails the original's task. Set schema.ignore=true, or create the mapping first"
+  "A tombstone may be the first record for an index without a mapping here, but that fails the task of Confluent's Elasticsearch sink. Set schema.ignore=true, or create the mapping first"
 export const INDIRECT_MAPPING =
-  "A record without a schema uses the mapping behind an alias or a data stream here, but fails the original's task. Set schema.ignore=true"
+  "A record without a schema uses the mapping behind an alias or a data stream here, but fails the task of Confluent's Elasticsearch sink. Set schema.ignore=true"
 const OTHER_PRODUCT =
-  'The server is OpenSearch, which works here, but the original accepts only Elasticsearch'
+  "The server is OpenSearch, which works here, but Confluent's Elasticsearch sink accepts only Elasticsearch"
 
-/** The server, or a preview's stand-in for it. */
+/** The server, or a preview's stub for it. */
 export interface Indices {
   ensureIndex(name: string): void | Promise<void>
   /** Called if the first record, which should give the mapping, has no value and no schema. */
@@ -73,7 +73,7 @@ export class IndexAdmin implements Indices {
       if (requiresAliases && !(await this.#exists('/_alias', name))) {
         rejectDifference(
           this.#context,
-          `"${name}" is not an alias. That works here, but the original rejects it. Correct external.resource.usage`,
+          `"${name}" is not an alias. That works here, but Confluent's Elasticsearch sink rejects it. Correct external.resource.usage`,
         )
       }
     }

@@ -20,9 +20,9 @@ import { followsConfluent, type SearchSinkOptions } from './sink-options.ts'
 /** Transforms such as TimestampRouter produce ever more topic names. */
 const MAX_CACHED_TOPICS = 1000
 const CHANGED_TOPIC =
-  "A transform may change the topic or partition here, but that fails the original's task. Set flush.synchronously=true"
+  "A transform may change the topic or partition here, but that fails the task of Confluent's Elasticsearch sink. Set flush.synchronously=true"
 const EMPTY_RECORD =
-  'A tombstone without a key is skipped here, but the original stops committing the offsets of its partition. Set flush.synchronously=true'
+  "A tombstone without a key is skipped here, but Confluent's Elasticsearch sink stops committing the offsets of its partition. Set flush.synchronously=true"
 
 type PlannerContext = PluginContext & Pick<SinkTaskContext, 'assignment'>
 
@@ -58,8 +58,8 @@ export class RecordPlanner {
 
   /** Returns null if the record is skipped, and a promise only while its index needs preparing. */
   plan(record: SinkRecord): BulkOperation | null | Promise<BulkOperation | null> {
-    const { onNullValue, originalTracksOffsets } = this.#options
-    if (originalTracksOffsets) this.#compareOffsetTracking(record)
+    const { onNullValue, javaTracksOffsets } = this.#options
+    if (javaTracksOffsets) this.#compareOffsetTracking(record)
 
     const operation = this.#convert(record)
     const isIgnored =
@@ -108,7 +108,7 @@ export class RecordPlanner {
       ) {
         rejectDifference(
           this.#context,
-          `This record is skipped here, but fails the original's task. ${error.message}`,
+          `This record is skipped here, but fails the task of Confluent's Elasticsearch sink. ${error.message}`,
         )
       }
       void this.#rejected.reject(record, handling, error.message)
@@ -137,10 +137,11 @@ export class RecordPlanner {
     const known = this.#topics.get(topic)
     if (known !== undefined) return known
 
-    const { settings, isUpsert } = this.#options
+    const { settings, isUpsert, javaName } = this.#options
     const ignoresSchema =
       settings['schema.ignore'] || settings['topic.schema.ignore'].includes(topic)
-    const format = { ignoresSchema, hasCompactMaps: settings['compact.map.entries'], isUpsert }
+    const hasCompactMaps = settings['compact.map.entries']
+    const format = { ignoresSchema, hasCompactMaps, isUpsert, javaName }
     const documents = new DocumentEncoder(format, this.#context)
     const builder = new OperationBuilder(topic, this.#options, documents, this.#context)
     const state = { builder, needsIndex: true, needsMapping: !ignoresSchema }

@@ -11,7 +11,7 @@ import type { CommonValues } from './common-settings.ts'
 import type { ErrorHandling, ErrorPolicy, SearchSinkOptions } from './sink-options.ts'
 
 export const REPORTED_WITHOUT_TOLERANCE =
-  'A record that behavior.on.* or drop.invalid.message skips is not reported here. The original reports it to the error log or dead letter queue, which fails the task unless errors.tolerance=all'
+  "A record that behavior.on.* or drop.invalid.message skips is not reported here. Confluent's Elasticsearch sink reports it to the error log or dead letter queue, which fails the task unless errors.tolerance=all"
 
 type ReportingContext = PluginContext & Pick<SinkTaskContext, 'errantRecords'>
 
@@ -77,13 +77,13 @@ export class RejectedRecords {
     return written
   }
 
-  /** Throws in strict mode if only the original would fail. */
+  /** Throws in strict mode if only the Java connector would fail. */
   protected decide({ policy, alwaysReports }: ErrorHandling, problem: string): Decision {
     const { areTolerated, areReported } = this.#badRecords
     const followsTolerance = policy === 'report' || policy === 'unset'
     const fails = policy === 'fail' || (followsTolerance && !areTolerated)
 
-    if (policy === 'unset') this.#badRecords.compareWithOriginal(new DataError(problem), 'fails')
+    if (policy === 'unset') this.#badRecords.compareWithJava(new DataError(problem), 'fails')
     if (!fails && alwaysReports && areReported && !areTolerated) {
       rejectDifference(this.#context, REPORTED_WITHOUT_TOLERANCE)
     }

@@ -22,7 +22,7 @@ const MAX_BACKOFF_MS = 86_400_000
 const NODE_PENALTY_MS = 60_000
 const MAX_QUOTED_LENGTH = 1000
 const NO_BACKOFF =
-  "retry.backoff.ms=0 retries at once here, but fails the original's task at its first retry"
+  "retry.backoff.ms=0 retries at once here, but fails the task of Confluent's Elasticsearch sink at its first retry"
 
 const compress = promisify(gzip)
 

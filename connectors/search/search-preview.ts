@@ -70,7 +70,8 @@ class SearchPreview implements SinkPreview, Indices {
     const topics = properties.topics?.split(',') ?? []
     const assigned = topics.map((topic) => ({ topic: topic.trim(), partition: 0 }))
     const taskContext = { ...context, errantRecords: null, assignment: () => assigned }
-    const badRecords = new PreviewBadRecords(properties, context)
+    const javaSink = { name: options.javaName, tolerance: 'skips' } as const
+    const badRecords = new PreviewBadRecords(properties, context, javaSink)
     this.#rejected = new PreviewRejections(badRecords, taskContext)
     this.#planner = new RecordPlanner(options, this, this.#rejected, taskContext)
 

@@ -56,7 +56,8 @@ class SearchSink {
     this.#client = new SearchClient(options, context)
     this.#admin = new IndexAdmin(this.#client, options, context)
 
-    const rejected = new RejectedRecords(new BadRecords(properties, context), context)
+    const javaSink = { name: options.javaName, tolerance: 'skips' } as const
+    const rejected = new RejectedRecords(new BadRecords(properties, context, javaSink), context)
     const sender = new BulkSender(this.#client, options, rejected, context)
     this.#planner = new RecordPlanner(options, this.#admin, rejected, context)
     this.#queue = new BulkQueue(sender, options, context)

@@ -4,7 +4,7 @@ import type { CommonValues } from './common-settings.ts'
 
 /**
  * What happens to a record that cannot be written. `report` and `unset` follow `errors.tolerance`,
- * but with `unset` the original fails.
+ * but with `unset` the Java connector fails.
  */
 export type ErrorPolicy = 'ignore' | 'warn' | 'report' | 'unset' | 'fail'
 
@@ -29,6 +29,8 @@ export interface DataStreamOptions {
 export interface SearchSinkOptions {
   /** The server's name in messages. */
   readonly product: 'Elasticsearch' | 'OpenSearch'
+  /** The Java connector's name in messages. */
+  readonly javaName: string
   readonly settings: CommonValues
   /** Null unless a URL uses HTTPS. */
   readonly tls: AgentOptions | null
@@ -38,10 +40,10 @@ export interface SearchSinkOptions {
   readonly batchBytes: number
   /** The existing index, alias or data stream of each topic. If null, the task creates them. */
   readonly existingResources: ReadonlyMap<string, string> | null
-  /** Whether the original checks that the existing resources are aliases. */
+  /** Whether the Java connector checks that the existing resources are aliases. */
   readonly requiresAliases: boolean
-  /** Whether the original tracks each record by its transformed topic, instead of flushing. */
-  readonly originalTracksOffsets: boolean
+  /** Whether the Java connector tracks each record by its transformed topic, instead of flushing. */
+  readonly javaTracksOffsets: boolean
   readonly dataStream: DataStreamOptions | null
   readonly isUpsert: boolean
   /** Applies to the topics whose keys are ignored. */

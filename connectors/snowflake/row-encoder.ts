@@ -108,7 +108,7 @@ export class RowEncoder {
   }
 }
 
-/** The original reports the schema ID 0 for null. */
+/** Snowflake's connector reports the schema ID 0 for null. */
 function schemaIdMember(name: string, schema: Schema | null, value: Value): string {
   if (value === null) return `,"${name}":0`
   const id = schema?.name === JSON_TEXT_NAME ? schema.version : null

@@ -71,7 +71,7 @@ const avroPlugin: AsyncConverterPlugin = {
   },
 }
 
-/** As in the original, these produce opaque values that only the Snowflake sink understands. */
+/** As in Snowflake's connector, these produce opaque values that only the Snowflake sink understands. */
 export const snowflakeConverterPlugins: readonly AsyncConverterPlugin[] = [jsonPlugin, avroPlugin]
 
 /** Removes duplicate keys and trailing text, which Snowflake rejects. */

@@ -174,7 +174,7 @@ const INEFFECTIVE: readonly MissingSettings[] = [
 ]
 
 export const version3Settings = new ConnectorSettings({
-  original: "Version 3 of Snowflake's connector",
+  javaPlugin: "Version 3 of Snowflake's connector",
   settings: VERSION_3,
   unsupported: UNSUPPORTED,
   ineffective: [
@@ -182,7 +182,7 @@ export const version3Settings = new ConnectorSettings({
     { names: COMPATIBILITY_CHECK, reason: 'Only version 4 has this setting.' },
   ],
   check: (values) => findProblems(values, () => version3Tables(values)),
-  rejectedByOriginal: (values, properties) => {
+  rejectedByJava: (values, properties) => {
     const isSnowpipe = values['snowflake.ingestion.method'].toLowerCase() === 'snowpipe'
     const problems = isSnowpipe ? snowpipeProblems(properties) : streamingProblems(properties)
 
@@ -194,10 +194,10 @@ export const version3Settings = new ConnectorSettings({
 })
 
 export const version4Settings = new ConnectorSettings({
-  original: "Version 4 of Snowflake's connector",
+  javaPlugin: "Version 4 of Snowflake's connector",
   settings: VERSION_4,
   families: [COMPATIBILITY_CHECK],
-  rejectedByOriginal: (_values, properties) => version4Problems(properties),
+  rejectedByJava: (_values, properties) => version4Problems(properties),
   unsupported: UNSUPPORTED,
   ineffective: [
     ...INEFFECTIVE,
@@ -213,7 +213,7 @@ export const version4Settings = new ConnectorSettings({
 
 export type SharedValues = ValuesOf<typeof SHARED>
 
-/** The original's three implementations, which write slightly different JSON. */
+/** The three implementations of Snowflake's connector, which write slightly different JSON. */
 export type RowFormat = 'snowpipe' | 'streaming' | 'v4'
 
 export interface SnowflakeSinkOptions {

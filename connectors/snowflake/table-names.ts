@@ -4,7 +4,7 @@ import { javaHash } from '../../src/base/java-hash.ts'
 import { cacheByName, JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { catchPatternError, PatternError } from '../../src/base/patterns/pattern-error.ts'
 
-/** The original also requires two characters. */
+/** Snowflake's connector also requires two characters. */
 const PLAIN_IDENTIFIER = /^[a-z_][\w$]+$/i
 const VALID_IDENTIFIER = /^\P{Cc}{1,255}$/u
 const TOKEN = String.raw`\s*("[^"]+"|[^\s:,"]+)\s*`
@@ -23,7 +23,7 @@ interface Mapping {
   readonly isQuoted: boolean
 }
 
-/** Applies `snowflake.topic2table.map` and the original's rules for deriving table names. */
+/** Applies `snowflake.topic2table.map` and the rules for deriving table names of Snowflake's connector. */
 export class TableNames {
   /** Returns the quoted name of a topic's table. Throws `DataError` if the name is invalid. */
   readonly tableOf = cacheByName((topic) => this.#resolve(topic).map(quote).join('.'))

@@ -18,11 +18,11 @@ import { UnreportedError } from './unreported-error.ts'
 
 const DAY_MS = 86_400_000
 const NEW_KEY_SCHEMA =
-  "The files rotate here when the key's schema changes. The original keeps the first schema, and rejects a key that does not match it"
+  "The files rotate here when the key's schema changes. Confluent's S3 sink keeps the first schema, and rejects a key that does not match it"
 const PROJECTED_KEY =
-  "The original drops the key's schema when it projects a value, and then cannot write the key as Parquet"
+  "Confluent's S3 sink drops the key's schema when it projects a value, and then cannot write the key as Parquet"
 const UNWRITABLE_SIDE =
-  'A record whose key or headers cannot be written is left out here. The original still writes its value, so its files no longer match'
+  "A record whose key or headers cannot be written is left out here. Confluent's S3 sink still writes its value, so its files no longer match"
 
 interface OpenFile extends FinishedFile {
   endOffset: number
@@ -105,7 +105,7 @@ export class BatchBuilder {
       return this.#write(record, nowMs)
     } catch (error) {
       if (!(error instanceof DataError)) throw error
-      if (error instanceof UnreportedError) this.#badRecords.compareWithOriginal(error, 'fails')
+      if (error instanceof UnreportedError) this.#badRecords.compareWithJava(error, 'fails')
       this.#badRecords.report(record, error)
       return true
     }
@@ -190,7 +190,7 @@ export class BatchBuilder {
     try {
       return sideFiles.map((side) => side.encode(record))
     } catch (error) {
-      // The original discards a file whose first record fails.
+      // The Java connector discards a file whose first record fails.
       if (this.#badRecords.areTolerated && !this.isEmpty) rejectDifference(context, UNWRITABLE_SIDE)
       throw error
     }

@@ -4,7 +4,7 @@ import {
   type Schema,
   type SinkRecord,
 } from '../../connect/api/index.ts'
-import type { BadRecords, OriginalTolerance } from '../common/bad-records.ts'
+import type { BadRecords, JavaSink } from '../common/bad-records.ts'
 import type { FileFormat } from './formats/file-format.ts'
 import type { Partitioner } from './partitioners/partitioner.ts'
 import type { StorageValues } from './storage-settings.ts'
@@ -37,8 +37,8 @@ export interface FileLayout {
   /** Whether all files of a Kafka partition share a schema, which outlasts a rotation. */
   readonly sharesSchema: boolean
   readonly maxOpenFiles: number
-  /** What the original does with a record that it cannot write. */
-  readonly originalTolerance: OriginalTolerance
+  /** The Java connector, and what it does with a record that it cannot write. */
+  readonly javaSink: JavaSink
   /** Called before a file of values is opened. It may throw to fail the task. */
   checkDirectory?(directory: string): void
   /** Whether to leave a record out. It may throw to fail the task. */

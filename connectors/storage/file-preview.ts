@@ -53,7 +53,7 @@ export async function createFilePreview(
     const write = (record: unknown): void => void written.push(encoder.describe(record))
     return { ...encoder, createWriter: () => ({ write, finish: () => {} }) }
   })
-  const badRecords = new PreviewBadRecords(properties, context, layout.originalTolerance)
+  const badRecords = new PreviewBadRecords(properties, context, layout.javaSink)
 
   return (record, names) => {
     const builder = new BatchBuilder(layout, names, badRecords)

@@ -1,4 +1,4 @@
-// Finds the records that the S3 and HDFS sinks write here and that fail the originals' tasks.
+// Finds the records that the S3 and HDFS sinks write here and that fail the Java connectors' tasks.
 import {
   containsSchema,
   isList,
@@ -29,7 +29,9 @@ export function createLimitCheck(
   const reject = (difference: string): void => rejectDifference(context, difference)
   return ({ topic, originalTopic, originalPartition, valueSchema: schema, value }) => {
     if (topic !== originalTopic) {
-      reject(`A transform changed the topic "${originalTopic}", which fails the original's task`)
+      reject(
+        `A transform changed the topic "${originalTopic}", which fails the task of Confluent's ${store} sink`,
+      )
     }
 
     if (store === 'HDFS') {
@@ -37,7 +39,7 @@ export function createLimitCheck(
       if (schema !== null) partitionsWithSchema.add(key)
       else if (partitionsWithSchema.has(key)) {
         reject(
-          "A value without a schema, such as a tombstone, follows one with a schema, which fails the original's task",
+          "A value without a schema, such as a tombstone, follows one with a schema, which fails the task of Confluent's HDFS sink",
         )
       }
     }
@@ -45,10 +47,10 @@ export function createLimitCheck(
     if (schema === null || value === null) return
     if (schema !== lastSchema) {
       if (format === 'parquet' && isStruct(schema) && schema.isOptional) {
-        reject("The value's schema is optional, which the original's ParquetFormat fails on")
+        reject("The value's schema is optional, which Confluent's ParquetFormat fails on")
       }
       if (format === 'json' && schema.type !== 'STRUCT' && containsSchema(schema, isStruct)) {
-        reject("The value is a list or map of structs, which the original's JsonFormat fails on")
+        reject("The value is a list or map of structs, which Confluent's JsonFormat fails on")
       }
       lastSchema = schema
       // Outside strict mode, the encoder's error is enough.
@@ -58,11 +60,11 @@ export function createLimitCheck(
     }
     if (hasEnums && containsValue(schema, value, isUnknownSymbol)) {
       reject(
-        "A string is not a symbol of its enum. The original's AvroFormat fails the task, and its ParquetFormat writes the string",
+        "A string is not a symbol of its enum. Confluent's AvroFormat fails the task, and its ParquetFormat writes the string",
       )
     }
     if (mayHaveNullItems && containsValue(schema, value, hasNullItem)) {
-      reject("A list has a null item, which the original's ParquetFormat fails on")
+      reject("A list has a null item, which Confluent's ParquetFormat fails on")
     }
   }
 }

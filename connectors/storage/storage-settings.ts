@@ -73,7 +73,7 @@ export function checkStorage(values: StorageValues): SettingProblem[] {
   return problems
 }
 
-/** The settings that work here, and that both originals reject. */
+/** The settings that work here, and that both Java connectors reject. */
 export function findStorageRejections(values: StorageValues): SettingProblem[] {
   const { timezone } = values
   const problems: SettingProblem[] = []
@@ -90,7 +90,7 @@ export function findStorageRejections(values: StorageValues): SettingProblem[] {
   return problems
 }
 
-/** Names the settings that the original ignores silently. */
+/** Names the settings that the Java connector ignores silently. */
 export function findStorageWarnings(values: StorageValues): string[] {
   const kind = partitionerKind(values)
   const isUnused = {
@@ -108,7 +108,7 @@ export function findStorageWarnings(values: StorageValues): string[] {
   return warnings
 }
 
-/** As in the original, any other value of `schema.compatibility` means NONE. */
+/** As in the Java connector, any other value of `schema.compatibility` means NONE. */
 export function projectsRecords(values: StorageValues): boolean {
   return ['BACKWARD', 'FORWARD', 'FULL'].includes(values['schema.compatibility'])
 }

@@ -48,7 +48,7 @@ export class StorageTask implements SinkTask {
 
   async start(properties: Properties, context: SinkTaskContext): Promise<void> {
     const { layout, store } = await this.#openDestination(properties, context)
-    const badRecords = new BadRecords(properties, context, layout.originalTolerance)
+    const badRecords = new BadRecords(properties, context, layout.javaSink)
     this.#options = { layout, store, context, badRecords }
     const scheduleStop = (): void => {
       const timeoutMs = Math.min(layout.values['shutdown.timeout.ms'], MAX_TIMER_MS)
@@ -63,7 +63,7 @@ export class StorageTask implements SinkTask {
       if (!(error instanceof RetriableConnectError)) throw error
       rejectDifference(
         context,
-        `The original fails if its server is unavailable at the start. ${error.message}`,
+        `${layout.javaSink.name} fails if its server is unavailable at the start. ${error.message}`,
       )
     }
   }

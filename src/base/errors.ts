@@ -67,7 +67,7 @@ export class CommittedLossError extends KafketteError {
  *
  * - `wrong-type`: the text cannot be parsed as the setting's type.
  * - `unknown-choice`: the value is not one of the setting's choices.
- * - `unsupported`: Kafkette does not implement it, but Apache Kafka or the Java original may.
+ * - `unsupported`: Kafkette does not implement it, but Apache Kafka or the Java plugin may.
  * - `missing-file`, `unreadable-file`: it refers to a file that is not available on this machine.
  */
 export type ConfigProblemKind =

@@ -1,4 +1,4 @@
-// Apache Kafka's worker with the Java originals, and the servers that their validation connects to.
+// Apache Kafka's worker with the Java plugins, and the servers that their validation connects to.
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { ConfigInfos, SettingDefinition } from '../../connect/config/config-infos.ts'
 import { startCluster } from '../../fixture/index.ts'

@@ -6,7 +6,7 @@ import { Plugins, simpleName } from '../../plugins/plugins.ts'
 import { classSettings, versionSetting, type ResolvedConnector } from '../checked-connector.ts'
 import type { FindingKind } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
-import { createStandIn, type ClassSetting } from '../stub-plugins.ts'
+import { createStub, type ClassSetting } from '../stub-plugins.ts'
 import type { JarClass, JarDescription, JarProblem, JarResult, PluginJars } from './plugin-jars.ts'
 
 const MAX_MESSAGE_CHARS = 1000
@@ -21,7 +21,7 @@ export async function validateWithJars(
   connector: ResolvedConnector,
   jars: PluginJars,
 ): Promise<ResolvedConnector> {
-  const jarPlugins = jars.classes.map((each) => standInFor(each, jars.classes))
+  const jarPlugins = jars.classes.map((each) => stubFor(each, jars.classes))
   const index = new Plugins(jarPlugins)
   const properties = { ...connector.properties }
 
@@ -44,14 +44,12 @@ export async function validateWithJars(
   return { ...connector, properties, jarPlugins, jars: results }
 }
 
-function standInFor(plugin: JarClass, all: readonly JarClass[]): AnyPlugin {
-  const standIn = createStandIn(plugin)
+function stubFor(plugin: JarClass, all: readonly JarClass[]): AnyPlugin {
+  const stub = createStub(plugin)
   const convertsHeaders = all.some(
     ({ className, kind }) => className === plugin.className && kind === 'header-converter',
   )
-  return standIn.kind === 'converter' && !convertsHeaders
-    ? { ...standIn, convertsHeaders }
-    : standIn
+  return stub.kind === 'converter' && !convertsHeaders ? { ...stub, convertsHeaders } : stub
 }
 
 function kindsOf({ name, kind }: ClassSetting): readonly JarClass['kind'][] {

@@ -1,7 +1,7 @@
 import {
   ConnectError,
   DataError,
-  followsOriginal,
+  followsJava,
   isStruct,
   rejectDifference,
   Schema,
@@ -15,7 +15,7 @@ import { ColumnRules, type ColumnDescription } from './column-rules.ts'
 import { envelopeSchema, structOf } from './envelope.ts'
 import { keyColumnPatterns, matchesAny, nameFilter, type NameFilter } from './name-filters.ts'
 import { adjustFieldName, adjustSchemaName, tableTopic } from './names.ts'
-import { ORIGINAL } from './java-validation.ts'
+import { DEBEZIUM } from './java-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
 import type { SharedValues } from './shared-settings.ts'
 
@@ -188,10 +188,10 @@ export class TableCompiler {
     const outcome = fails
       ? 'fails, because no included column follows it'
       : 'writes null or an empty value'
-    const message = `The key of a snapshot row has the value of the excluded column ${excluded.description}. ${ORIGINAL} does not read the column, and ${outcome}.`
+    const message = `The key of a snapshot row has the value of the excluded column ${excluded.description}. ${DEBEZIUM} does not read the column, and ${outcome}.`
     return (row) => {
       if (fails) rejectDifference(this.#context, message)
-      if (!followsOriginal(this.#context, message)) return row
+      if (!followsJava(this.#context, message)) return row
       return row.map((raw, index) => (isIncluded[index] === true ? raw : null))
     }
   }
@@ -253,9 +253,9 @@ export class TableCompiler {
   #substitute<Raw>({ schema, missing, description }: FieldReader<Raw>, kind: string): Value {
     if (schema.isOptional || schema.defaultValue !== null) return missing
     const subject = `${kind} value of the NOT NULL column ${description}`
-    const message = `An empty value replaces each ${subject}. ${ORIGINAL} fails on such a row.`
-    if (!followsOriginal(this.#context, message)) return missing
-    throw new DataError(`As in ${ORIGINAL}, there is no replacement for the ${subject}`)
+    const message = `An empty value replaces each ${subject}. ${DEBEZIUM} fails on such a row.`
+    if (!followsJava(this.#context, message)) return missing
+    throw new DataError(`As in ${DEBEZIUM}, there is no replacement for the ${subject}`)
   }
 
   #convert<Raw>(reader: FieldReader<Raw>, raw: Raw): Value {
@@ -277,8 +277,8 @@ export class TableCompiler {
 
   #acceptsNull<Raw>({ schema, description }: FieldReader<Raw>): boolean {
     if (schema.isOptional || schema.defaultValue === null) return schema.isOptional
-    const message = `A value of the NOT NULL column ${description} that cannot be converted fails the row. ${ORIGINAL} writes the column's default.`
-    return followsOriginal(this.#context, message)
+    const message = `A value of the NOT NULL column ${description} that cannot be converted fails the row. ${DEBEZIUM} writes the column's default.`
+    return followsJava(this.#context, message)
   }
 }
 

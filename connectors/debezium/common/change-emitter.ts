@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import {
   DataError,
-  followsOriginal,
+  followsJava,
   INT64_SCHEMA,
   optionalSchema,
   sameValue,
@@ -17,7 +17,7 @@ import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { CapturedTable, CapturedRow } from './captured-table.ts'
 import { structOf, TRANSACTION_BLOCK } from './envelope.ts'
 import { heartbeatTopic, transactionTopic } from './names.ts'
-import { ORIGINAL } from './java-validation.ts'
+import { DEBEZIUM } from './java-validation.ts'
 import { RecordQueue } from './record-queue.ts'
 import type { CaptureValues } from './shared-settings.ts'
 
@@ -266,10 +266,10 @@ export class ChangeEmitter {
   #inEndOrder(tables: readonly string[]): readonly string[] {
     while (tables.length > this.#tableCapacity * 0.75) this.#tableCapacity *= 2
     if (tables.length < 2) return tables
-    const original = namesInHashOrder(tables, this.#tableCapacity)
-    if (original.every((table, index) => table === tables[index])) return tables
-    const message = `The END event of a transaction lists tables in the order of their first change. ${ORIGINAL} orders them by a hash of their names.`
-    return this.#isMongo || followsOriginal(this.#context, message) ? original : tables
+    const hashOrder = namesInHashOrder(tables, this.#tableCapacity)
+    if (hashOrder.every((table, index) => table === tables[index])) return tables
+    const message = `The END event of a transaction lists tables in the order of their first change. ${DEBEZIUM} orders them by a hash of their names.`
+    return this.#isMongo || followsJava(this.#context, message) ? hashOrder : tables
   }
 
   #sendBoundary(id: string, value: Struct, offset: SourceMap): void {

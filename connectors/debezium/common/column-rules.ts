@@ -1,14 +1,14 @@
 import { createHash, getHashes } from 'node:crypto'
 import { toProblem } from '../../../src/base/config-def.ts'
 import {
-  followsOriginal,
+  followsJava,
   type PluginContext,
   type Properties,
   type SettingProblem,
 } from '../../../connect/api/index.ts'
 import { serializeString } from './java-string.ts'
 import { matchesAny, patternListProblem, type NameFilter } from './name-filters.ts'
-import { ORIGINAL } from './java-validation.ts'
+import { DEBEZIUM } from './java-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
 
 /** The attributes of a column that the rules read. */
@@ -73,8 +73,8 @@ export class ColumnRules {
     if (first === undefined) return type
     const hiding = matching.find(({ isMask }) => isMask)
     if (hiding === undefined || hiding === first) return first.rewrite(type, column)
-    const message = `Column ${tableId}.${column.name} is masked here. ${ORIGINAL} does not mask it, because it applies only the truncate or propagate rule that also matches.`
-    const isExposed = followsOriginal(this.#context, message)
+    const message = `Column ${tableId}.${column.name} is masked here. ${DEBEZIUM} does not mask it, because it applies only the truncate or propagate rule that also matches.`
+    const isExposed = followsJava(this.#context, message)
     return first.rewrite(isExposed ? type : hiding.rewrite(type, column), column)
   }
 }

@@ -10,7 +10,7 @@ import {
 import { TableCompiler, type CapturedColumn } from './captured-table.ts'
 import { SourceBlock } from './envelope.ts'
 import { nameFilter } from './name-filters.ts'
-import { ORIGINAL } from './java-validation.ts'
+import { DEBEZIUM } from './java-validation.ts'
 import { PreviewRecorder, topicPrefixClaim } from './preview-recorder.ts'
 import { createRelationalPreview, type PreviewDatabase } from './relational-preview.ts'
 import { sampleText, sampleTypeOf, unchangedType, type SampleColumn } from './sample-table.ts'
@@ -23,7 +23,7 @@ import {
 } from './shared-settings.ts'
 
 const SETTINGS = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SHARED_SETTINGS,
   renamed: SHARED_RENAMED,
 })

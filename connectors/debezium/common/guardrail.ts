@@ -1,12 +1,12 @@
 import {
   ConnectError,
-  followsOriginal,
+  followsJava,
   warnOnce,
   type PluginContext,
   type SettingTable,
   type ValuesOf,
 } from '../../../connect/api/index.ts'
-import { ORIGINAL } from './java-validation.ts'
+import { DEBEZIUM } from './java-validation.ts'
 
 /** Both are strings, because only strict mode rejects an invalid value. */
 export const GUARDRAIL_SETTINGS = {
@@ -34,7 +34,7 @@ export async function checkGuardrail(
   const problem = `The connector tracks ${count} tables, but guardrail.collections.max is ${max}.`
   if (values['guardrail.collections.limit.action'].toLowerCase() !== 'fail') {
     warnOnce(context, problem)
-  } else if (followsOriginal(context, `${problem} The task continues, but fails in ${ORIGINAL}.`)) {
+  } else if (followsJava(context, `${problem} The task continues, but fails in ${DEBEZIUM}.`)) {
     throw new ConnectError(problem)
   }
 }

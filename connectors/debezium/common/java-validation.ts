@@ -1,10 +1,10 @@
 // Settings that work here, or have no effect, but that Debezium rejects.
 import type { Properties, SettingProblem } from '../../../connect/api/index.ts'
 
-export const ORIGINAL = 'Debezium 3.7.1'
+export const DEBEZIUM = 'Debezium 3.7.1'
 
 /** What Debezium requires of some settings, if they are present. */
-export interface OriginalRule {
+export interface JavaRule {
   /** Separated by white space. */
   readonly names: string
   readonly accepts: (text: string) => boolean
@@ -14,16 +14,16 @@ export interface OriginalRule {
 
 const MAX_INT = 2 ** 31 - 1
 
-export function matching(names: string, pattern: RegExp, expected: string): OriginalRule {
+export function matching(names: string, pattern: RegExp, expected: string): JavaRule {
   return { names, accepts: (text) => pattern.test(text), expected }
 }
 
-export function oneOf(names: string, choices: string): OriginalRule {
+export function oneOf(names: string, choices: string): JavaRule {
   const accepts = (text: string): boolean => choices.split(' ').includes(text.trim().toLowerCase())
   return { names, accepts, expected: `one of ${choices.replaceAll(' ', ', ')}` }
 }
 
-export function integerFrom(names: string, min: number, max = MAX_INT): OriginalRule {
+export function integerFrom(names: string, min: number, max = MAX_INT): JavaRule {
   const accepts = (text: string): boolean =>
     /^[+-]?\d+$/.test(text.trim()) && Number(text) >= min && Number(text) <= max
   return {
@@ -34,11 +34,11 @@ export function integerFrom(names: string, min: number, max = MAX_INT): Original
   }
 }
 
-export function className(names: string): OriginalRule {
+export function className(names: string): JavaRule {
   return matching(names, /^(?!true$|false$|null$)[a-zA-Z_$][\w.$]*$/, 'a class name')
 }
 
-export const SHARED_RULES: readonly OriginalRule[] = [
+export const SHARED_RULES: readonly JavaRule[] = [
   matching('database.hostname', /^[\w.-]+$/, 'letters, digits, hyphens, dots and underscores'),
   matching('database.user message.key.columns', /\S/, 'a value that is not empty'),
   matching('message.key.columns', /^(?!.*,\s*(?:[,;]|$))/, 'a column after each comma'),
@@ -87,10 +87,7 @@ export const SHARED_RULES: readonly OriginalRule[] = [
   oneOf('incremental.snapshot.watermarking.strategy', 'insert_insert insert_delete'),
 ]
 
-export function brokenRules(
-  rules: readonly OriginalRule[],
-  properties: Properties,
-): SettingProblem[] {
+export function brokenRules(rules: readonly JavaRule[], properties: Properties): SettingProblem[] {
   return rules.flatMap(({ names, accepts, expected }) =>
     names.split(/\s+/).flatMap((name) => {
       const text = properties[name]

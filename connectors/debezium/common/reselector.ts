@@ -17,7 +17,7 @@ import { integerOfBytes } from '../../../src/base/numbers.ts'
 import type { CapturedTable, FieldReader, TableCompiler } from './captured-table.ts'
 import { componentsOf, RESELECT_SETTINGS, type ReselectValues } from './component-settings.ts'
 import { nameFilter, type NameFilter } from './name-filters.ts'
-import { ORIGINAL } from './java-validation.ts'
+import { DEBEZIUM } from './java-validation.ts'
 
 export type KeyValue = string | number | bigint | boolean | Buffer | Decimal | null
 
@@ -145,7 +145,7 @@ function conditionsOf(key: readonly (readonly [string, Value])[]): RowLookup<nev
   if (key.length === 0) throw new ConnectError('The table has no primary key')
   return key.map(([name, value]) => {
     if (!IDENTIFIER.test(name)) {
-      throw new ConnectError(`${ORIGINAL} does not quote the name of the key column ${name}`)
+      throw new ConnectError(`${DEBEZIUM} does not quote the name of the key column ${name}`)
     }
     if (isStruct(value) && value.schema.name === 'io.debezium.data.VariableScaleDecimal') {
       const unscaled = integerOfBytes(value.get('value') as Buffer)

@@ -307,7 +307,7 @@ export const SHARED_INEFFECTIVE: readonly IneffectiveSettings[] = [
   {
     names: 'source.struct.version',
     accepted: ['v2'],
-    inOriginal: 'removed',
+    inJava: 'removed',
     reason: 'Debezium has removed it, and always writes v2.',
   },
   { names: 'notification.http.*', reason: 'There is no http notification channel.' },

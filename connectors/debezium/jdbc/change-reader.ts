@@ -49,7 +49,7 @@ interface CachedLayout {
   readonly layout: RowLayout
 }
 
-/** Its methods throw `DataError` for the records that fail the original's task. */
+/** Its methods throw `DataError` for the records that fail the task of Debezium. */
 export class ChangeReader {
   readonly #values: SinkValues
   readonly #keyMode: string
@@ -210,7 +210,7 @@ function structIn(struct: Struct, name: string): Struct | null {
   throw new DataError(`The field ${name} must be a struct`)
 }
 
-/** The original makes a struct of every record's headers, whatever the key mode is. */
+/** Debezium makes a struct of every record's headers, whatever the key mode is. */
 function checkHeaders({ headers }: SinkRecord): void {
   for (const [index, { key, schema }] of headers.entries()) {
     if (schema === null) throw new DataError(`The header ${key} is null or has no schema`)

@@ -21,7 +21,7 @@ const MAX_FRACTION_DIGITS = 6
 export interface SinkColumnType {
   /** The type in CREATE TABLE. */
   readonly sql: () => string
-  /** The column's default, or null if the original omits it. */
+  /** The column's default, or null if Debezium omits it. */
   readonly literal: (value: Value) => string | null
   /** Converts a value that is not null. By default it is sent as it is. */
   readonly bind?: (value: Value) => Parameter
@@ -71,7 +71,7 @@ export function fractionDigits(schema: Schema): number {
   return digits > 0 ? Math.min(digits, MAX_FRACTION_DIGITS) : MAX_FRACTION_DIGITS
 }
 
-/** Without a precision, the original declares an integer with the scale -1, which rounds to tens. */
+/** Without a precision, Debezium declares an integer with the scale -1, which rounds to tens. */
 export function decimalSql(name: string, { parameters }: Schema): string {
   const scale = Math.max(integerOf(parameters?.scale), 0)
   const precision = integerOf(parameters?.['connect.decimal.precision'])
@@ -79,14 +79,14 @@ export function decimalSql(name: string, { parameters }: Schema): string {
   return `${name}(${MAX_DECIMAL_PRECISION},${scale === 0 ? -1 : scale})`
 }
 
-/** The kind of character column that the source had, if it is one that the original keeps. */
+/** The kind of character column that the source had, if it is one that Debezium keeps. */
 export function sourceTextKind(schema: Schema): 'char' | 'varchar' | null {
   const type = sourceColumn(schema, 'type') ?? ''
   if (/^(?:N?CHAR|CHARACTER|BPCHAR)$/i.test(type)) return 'char'
   return /^(?:N?VARCHAR2?|CHARACTER VARYING)$/i.test(type) ? 'varchar' : null
 }
 
-/** The original takes two quotes in a row for one that is already escaped. */
+/** Debezium takes two quotes in a row for one that is already escaped. */
 export function quoteDefault(text: string): string {
   return `'${text.replaceAll(/''?/g, "''")}'`
 }

@@ -255,7 +255,7 @@ function bytesSql(schema: Schema): string {
   return length > MAX_VARBINARY_LENGTH ? 'mediumblob' : `varbinary(${length})`
 }
 
-/** The original puts each member in quotes without escaping it. */
+/** Debezium puts each member in quotes without escaping it. */
 function membersOf({ parameters }: Schema): string {
   const members = parameters?.allowed?.split(',') ?? []
   if (members.some((member) => /['\\]/.test(member.replaceAll("''", '')))) {

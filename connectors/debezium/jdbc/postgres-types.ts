@@ -1,5 +1,5 @@
 // Parameters have the types that the JDBC driver gives them, so that PostgreSQL accepts and rejects
-// the same values as it does from the original.
+// the same values as it does from Debezium.
 import {
   DataError,
   Decimal,
@@ -219,7 +219,7 @@ export class PostgresTypes implements TypeMapping {
     }
   }
 
-  /** The original does not convert the elements, and looks their type up by its complete name. */
+  /** Debezium does not convert the elements, and looks their type up by its complete name. */
   #arrayType(schema: Schema, isKey: boolean): SinkColumnType | null {
     const { valueSchema } = schema
     const element = this.typeOf(valueSchema, isKey)?.sql()
@@ -309,7 +309,7 @@ function secondsText(micros: Value): string {
   return `${new Decimal(BigInt(micros), 6).toString()} seconds`
 }
 
-/** As in the original, a null value becomes the text "null", and quotes are not escaped. */
+/** As in Debezium, a null value becomes the text "null", and quotes are not escaped. */
 function hstoreText(map: Value, schema?: Schema): string {
   if (!isMap(map)) throw new DataError('An hstore must be a map')
   return [...map]

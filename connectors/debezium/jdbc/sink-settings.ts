@@ -15,7 +15,7 @@ import { parseJdbcUrl } from '../../jdbc/jdbc-url.ts'
 export const PASSTHROUGH_STRATEGY = 'io.debezium.sink.naming.PassthroughCollectionNamingStrategy'
 
 const SCHEME = /^jdbc:(postgresql|mysql|mariadb):/
-/** Hibernate's settings for logging and pooling, and two that the original overrides or sets. */
+/** Hibernate's settings for logging and pooling, and two that Debezium overrides or sets. */
 const HARMLESS_HIBERNATE =
   'hibernate.agroal.* hibernate.c3p0.* hibernate.hikari.* hibernate.show_sql hibernate.format_sql hibernate.hbm2ddl.auto'
 
@@ -147,7 +147,7 @@ const SETTINGS = {
 export type SinkValues = ValuesOf<typeof SETTINGS>
 
 export const debeziumJdbcSettings = new ConnectorSettings({
-  original: "Debezium's JDBC sink 3.6.0",
+  javaPlugin: "Debezium's JDBC sink 3.6.0",
   settings: SETTINGS,
   removed: { 'query.timeout.ms': null },
   families: ['hibernate.*'],
@@ -161,8 +161,8 @@ export const debeziumJdbcSettings = new ConnectorSettings({
     { names: HARMLESS_HIBERNATE, reason: 'The connector does not use Hibernate.' },
     {
       names: 'collection.table.format',
-      inOriginal: 'ignored',
-      reason: 'The original does not read it either.',
+      inJava: 'ignored',
+      reason: "Debezium's JDBC sink does not read it either.",
     },
     { names: 'dialect.sqlserver.*', reason: 'It applies only to SQL Server.', accepted: ['false'] },
     { names: 'openlineage.*', reason: 'No lineage events are sent.', accepted: ['false'] },
@@ -178,7 +178,7 @@ export const debeziumJdbcSettings = new ConnectorSettings({
     },
     {
       names: 'dialect.postgres.unnest.insert.enabled',
-      reason: 'With it, the original converts values differently.',
+      reason: "With it, Debezium's JDBC sink converts values differently.",
       accepted: ['false'],
     },
   ],
@@ -187,7 +187,7 @@ export const debeziumJdbcSettings = new ConnectorSettings({
     ...modeProblems(values, properties),
     ...hibernateProblems(properties),
   ],
-  warn: doubtfulSettings,
+  warn: settingWarnings,
 })
 
 /** Returns null if the URL or `hibernate.dialect` names another database. */
@@ -238,7 +238,7 @@ function connectionProblems(values: SinkValues): SettingProblem[] {
   return [{ name: 'hibernate.dialect', message }]
 }
 
-/** The original finds these when its task starts. */
+/** Debezium finds these when its task starts. */
 function modeProblems(values: SinkValues, properties: Properties): SettingProblem[] {
   const problems: SettingProblem[] = []
   if (values['insert.mode'].toLowerCase() === 'upsert' && !('primary.key.mode' in properties)) {
@@ -256,7 +256,7 @@ function modeProblems(values: SinkValues, properties: Properties): SettingProble
   return problems
 }
 
-function doubtfulSettings(values: SinkValues): string[] {
+function settingWarnings(values: SinkValues): string[] {
   const warnings: string[] = []
   if (/\s/.test(values['primary.key.fields'] ?? '')) {
     warnings.push('primary.key.fields contains white space, which counts as part of a name')

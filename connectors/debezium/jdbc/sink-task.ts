@@ -20,12 +20,12 @@ import { ChangeReader, type SinkChange, type KeyedChange } from './change-reader
 import { connectionValuesOf, debeziumJdbcSettings, type SinkValues } from './sink-settings.ts'
 import { describeWriteFailure, TargetTables } from './target-tables.ts'
 
-/** The original retries these on MySQL and MariaDB, but no conflict on PostgreSQL. */
+/** Debezium retries these on MySQL and MariaDB, but no conflict on PostgreSQL. */
 const LOCK_CODES = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT']
 
 /**
- * Each batch of one table is a transaction, and `put` returns when all are committed. As in the
- * original, a record that cannot be written fails the task whatever `errors.tolerance` is.
+ * Each batch of one table is a transaction, and `put` returns when all are committed. As in
+ * Debezium, a record that cannot be written fails the task whatever `errors.tolerance` is.
  */
 export class DebeziumJdbcSinkTask implements SinkTask {
   #values!: SinkValues
@@ -159,7 +159,7 @@ export class DebeziumJdbcSinkTask implements SinkTask {
     }
   }
 
-  /** The original's pool validates a connection before it is used, so an idle one may break. */
+  /** Debezium's pool validates a connection before it is used, so an idle one may break. */
   async #dropBrokenConnection(): Promise<void> {
     const database = this.#database
     if (database?.isConnected !== true) return

@@ -168,7 +168,7 @@ export class TargetTables {
     )
   }
 
-  /** As in the original, an unqualified name matches a table in any schema or database. */
+  /** As in Debezium, an unqualified name matches a table in any schema or database. */
   async #find(session: Session, text: string): Promise<TargetTable | null> {
     let id = this.#locations.get(text)
     let definition = id === undefined ? null : await session.describe(id)
@@ -183,7 +183,7 @@ export class TargetTables {
     if (definition.hasForeignKey === true && this.#values['use.reduction.buffer']) {
       warnOnce(
         this.#context,
-        `With use.reduction.buffer, the original writes the rows of a batch in an unpredictable order, which can violate a foreign key of ${text}. Here they have the order of their first changes`,
+        `With use.reduction.buffer, Debezium's JDBC sink writes the rows of a batch in an unpredictable order, which can violate a foreign key of ${text}. Here they have the order of their first changes`,
       )
     }
 
@@ -211,7 +211,7 @@ export class TargetTables {
     return schema === null || !this.#isPostgres ? table : `${this.#identifier(schema)}.${table}`
   }
 
-  /** The original adds no columns for a tombstone or with `primary.key.mode=kafka`. */
+  /** Debezium adds no columns for a tombstone or with `primary.key.mode=kafka`. */
   #missingFields({ columns }: TargetTable, { row, layout }: KeyedChange): readonly Field[] {
     if (row === null) return []
     const isKafka = this.#values['primary.key.mode'].toLowerCase() === 'kafka'
@@ -233,7 +233,7 @@ export class TargetTables {
     if (sql.endsWith(',-1)')) {
       warnOnce(
         this.#context,
-        `As in the original, the column ${name} is declared as ${sql}, which rounds to tens or is rejected. Create the column beforehand.`,
+        `As in Debezium's JDBC sink, the column ${name} is declared as ${sql}, which rounds to tens or is rejected. Create the column beforehand.`,
       )
     }
     return `${this.#identifier(name)} ${sql} ${constraint}`
@@ -251,7 +251,7 @@ export class TargetTables {
     return this.#values['quote.identifiers'] ? name : name.toLowerCase()
   }
 
-  /** An unquoted keyword is a syntax error, as in the original. */
+  /** An unquoted keyword is a syntax error, as in Debezium. */
   #identifier(name: string, isQuoted = this.#values['quote.identifiers']): string {
     if (name.includes('\0')) throw new DataError(`${JSON.stringify(name)} is not a valid name`)
     // Hibernate does not recognize backticks, and finds a parameter in such a name.

@@ -11,7 +11,7 @@ import type { SnapshotMarker } from '../common/envelope.ts'
 import type { MongoCaptureScope } from './capture-scope.ts'
 import { strictJson, type CapturedCollection } from './captured-collection.ts'
 import type { ChangeEvent } from './change-stream.ts'
-import { ORIGINAL } from './mongodb-settings.ts'
+import { DEBEZIUM } from './mongodb-settings.ts'
 import { offsetAt } from './offsets.ts'
 
 export interface Content {
@@ -115,7 +115,7 @@ export class ChangeRecords {
     ) {
       warnOnce(
         this.#scope.context,
-        `Changes in the database "${ns.db}" are captured, although the database list omits it. ${ORIGINAL} does the same while streaming. Use the collection lists, or filters.match.mode=literal.`,
+        `Changes in the database "${ns.db}" are captured, although the database list omits it. ${DEBEZIUM} does the same while streaming. Use the collection lists, or filters.match.mode=literal.`,
       )
     }
     return collection

@@ -5,7 +5,7 @@ import { hasDriverCode } from '../../common/driver-errors.ts'
 import { keyStoreOptions, trustStoreOptions } from '../../databases/key-store-options.ts'
 import { parseMongoUri } from '../../databases/mongodb-uri.ts'
 import { createMongoClient, type MongoConnection } from '../../databases/mongodb.ts'
-import { ORIGINAL, URI, type MongoValues } from './mongodb-settings.ts'
+import { DEBEZIUM, URI, type MongoValues } from './mongodb-settings.ts'
 
 export const DRIVER_USER = 'The Debezium MongoDB connector'
 /** The oplog no longer reaches back to the resume token. */
@@ -31,7 +31,7 @@ export async function checkTopology({ client }: MongoConnection): Promise<void> 
   const { setName } = (await client.db('admin').command({ hello: 1 })) as { setName?: string }
   if (setName === undefined || client.options.replicaSet !== undefined) return
   throw new ConnectError(
-    `${ORIGINAL} requires the name of a replica set. Add the option replicaSet=${setName} to ${URI}.`,
+    `${DEBEZIUM} requires the name of a replica set. Add the option replicaSet=${setName} to ${URI}.`,
   )
 }
 

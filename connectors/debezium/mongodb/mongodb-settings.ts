@@ -27,7 +27,7 @@ import {
   signalWarnings,
 } from '../signals/signal-settings.ts'
 
-export const ORIGINAL = 'Debezium 3.6.1'
+export const DEBEZIUM = 'Debezium 3.6.1'
 export const URI = 'mongodb.connection.string'
 export const FILTER_OVERRIDES = 'snapshot.collection.filter.overrides'
 
@@ -197,7 +197,7 @@ const SETTINGS = {
 export type MongoValues = ValuesOf<typeof SETTINGS>
 
 export const MONGODB_SETTINGS = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SETTINGS,
   families: [`${FILTER_OVERRIDES}.*`, ...SIGNAL_FAMILIES],
   removed: {
@@ -224,8 +224,8 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
         include.schema.changes skip.messages.without.change
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
-      inOriginal: 'ignored',
-      reason: `${ORIGINAL} does not use it for MongoDB either.`,
+      inJava: 'ignored',
+      reason: `${DEBEZIUM} does not use it for MongoDB either.`,
     },
     ...SHARED_INEFFECTIVE,
   ],
@@ -245,8 +245,8 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
     },
     {
       names: 'mongodb.connection.string.shard.params',
-      inOriginal: 'rejected',
-      reason: `${ORIGINAL} rejects it too. Put the options in ${URI}.`,
+      inJava: 'rejected',
+      reason: `${DEBEZIUM} rejects it too. Put the options in ${URI}.`,
     },
     ...SHARED_UNSUPPORTED,
   ],
@@ -323,7 +323,7 @@ function captureProblems(values: MongoValues, properties: Properties): SettingPr
     problems.push({ name: 'capture.target', message })
   }
   if (properties['mongodb.connection.mode'] === 'replica_set') {
-    const message = `${ORIGINAL} rejects mongodb.connection.mode=replica_set. Remove the setting.`
+    const message = `${DEBEZIUM} rejects mongodb.connection.mode=replica_set. Remove the setting.`
     problems.push({ name: URI, message })
   }
   if (values['max.queue.size'] <= values['max.batch.size']) {
@@ -358,7 +358,7 @@ function describeMistakes(values: MongoValues, properties: Properties): string[]
     const choice = choiceOf(values, name)
     if (values[name].toLowerCase() === choice) continue
     const expected = LENIENT_CHOICES[name].join(', ')
-    warnings.push(`${name} is not one of ${expected}, so ${choice} applies, as in ${ORIGINAL}`)
+    warnings.push(`${name} is not one of ${expected}, so ${choice} applies, as in ${DEBEZIUM}`)
   }
   const applied = new Set(
     filteredCollections(properties).map((name) => `${FILTER_OVERRIDES}.${name}`),

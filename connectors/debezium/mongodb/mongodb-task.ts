@@ -1,5 +1,5 @@
 import type { ClientSession } from 'mongodb'
-import { ConnectError, followsOriginal, type SourceTask } from '../../../connect/api/index.ts'
+import { ConnectError, followsJava, type SourceTask } from '../../../connect/api/index.ts'
 import { requireDrivers } from '../../common/drivers.ts'
 import type { MongoConnection } from '../../databases/mongodb.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
@@ -9,7 +9,7 @@ import { MongoCaptureScope } from './capture-scope.ts'
 import { ChangeRecords, OPERATIONS } from './change-records.ts'
 import { MongoChangeStream } from './change-stream.ts'
 import { checkTopology, createClient, DRIVER_USER, isRetriable } from './connection.ts'
-import { ORIGINAL } from './mongodb-settings.ts'
+import { DEBEZIUM } from './mongodb-settings.ts'
 import { isInSnapshot, offsetAt, tokenOf } from './offsets.ts'
 import { policyOf, type SnapshotPolicy } from './snapshot-policy.ts'
 import { MongoSnapshotSource, signalFieldsOf } from './snapshot-source.ts'
@@ -128,8 +128,8 @@ class MongoSession implements CaptureSession {
           "The connector stopped during a snapshot, but snapshot.mode now forbids snapshots. Use snapshot.mode=initial, or reset the connector's offsets.",
         )
       }
-      const difference = `An interrupted snapshot is repeated, and streaming then starts where the first attempt began. ${ORIGINAL} starts where the last attempt began, and so misses the deletes in between.`
-      const keepsToken = canResume && this.#policy.streams && !followsOriginal(context, difference)
+      const difference = `An interrupted snapshot is repeated, and streaming then starts where the first attempt began. ${DEBEZIUM} starts where the last attempt began, and so misses the deletes in between.`
+      const keepsToken = canResume && this.#policy.streams && !followsJava(context, difference)
       return keepsToken ? { needsSnapshot: true, token } : fresh
     }
     if (canResume) {

@@ -5,7 +5,7 @@ import { splitPatterns } from '../common/name-filters.ts'
 import { PreviewTables } from '../common/preview-inputs.ts'
 import { SYSTEM_DATABASES, type MongoCaptureScope } from './capture-scope.ts'
 import { namespacePatternOf } from './field-rules.ts'
-import { choiceOf, FILTER_OVERRIDES, ORIGINAL, type MongoValues } from './mongodb-settings.ts'
+import { choiceOf, FILTER_OVERRIDES, DEBEZIUM, type MongoValues } from './mongodb-settings.ts'
 
 const NOUNS = ['database', 'collection'] as const
 const SNAPSHOT_LIST = 'snapshot.include.collection.list'
@@ -87,7 +87,7 @@ function matchModeProblems(values: MongoValues): FilterProblem[] {
   if (isNarrowed || splitList(values[setting]).every((name) => SYSTEM_DATABASES.has(name)))
     return []
 
-  const message = `${ORIGINAL} applies ${setting} only to snapshots, and publishes the later changes of these databases. Use collection.exclude.list, or filters.match.mode=literal.`
+  const message = `${DEBEZIUM} applies ${setting} only to snapshots, and publishes the later changes of these databases. Use collection.exclude.list, or filters.match.mode=literal.`
   return [{ harm: 'doubtful', setting, message }]
 }
 

@@ -31,7 +31,7 @@ import { CapturedCollection } from './captured-collection.ts'
 import { bufferOf } from './change-records.ts'
 import type { ChangeEvent } from './change-stream.ts'
 import { isRetriable } from './connection.ts'
-import { ORIGINAL } from './mongodb-settings.ts'
+import { DEBEZIUM } from './mongodb-settings.ts'
 import { listCollections, takeBlockingSnapshot, type SnapshotOptions } from './snapshot.ts'
 
 type Target = Collection<{ _id: string; type?: string; payload?: string }>
@@ -74,7 +74,7 @@ export class MongoSnapshotSource implements SnapshotSource {
     if (captured === null) {
       warnOnce(
         scope.context,
-        `A signal requested a snapshot of ${id}, whose changes are not captured. ${ORIGINAL} also publishes its documents.`,
+        `A signal requested a snapshot of ${id}, whose changes are not captured. ${DEBEZIUM} also publishes its documents.`,
       )
       captured = new CapturedCollection(scope.values, database, name)
     }
@@ -139,7 +139,7 @@ export class MongoSnapshotSource implements SnapshotSource {
     ) {
       warnOnce(
         scope.context,
-        `The _id values of ${collection.id} have several types. As in ${ORIGINAL}, an incremental snapshot reads only the type that sorts last.`,
+        `The _id values of ${collection.id} have several types. As in ${DEBEZIUM}, an incremental snapshot reads only the type that sorts last.`,
       )
     }
     const rows = documents.map((document) => ({
@@ -194,7 +194,7 @@ function positionOf(document: Buffer): ChunkKey {
   if (type === BSON_TYPE.double || type === BSON_TYPE.decimal128) {
     return [{ kind: 'Bytes', text: encodeDocument([['_id', id]]).toString('hex') }]
   }
-  throw new ConnectError(`${ORIGINAL} does not support an _id of type ${typeNameOf(type)} either.`)
+  throw new ConnectError(`${DEBEZIUM} does not support an _id of type ${typeNameOf(type)} either.`)
 }
 
 function idOf(part: KeyPart | null): BsonValue {

@@ -16,7 +16,7 @@ import { SourceBlock } from '../common/envelope.ts'
 import { FilterChecker } from '../common/filter-checker.ts'
 import { checkGuardrail } from '../common/guardrail.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
 import { qualifiedName, type Catalog, type Table, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
@@ -97,7 +97,7 @@ export class MysqlCaptureScope {
     if (server.isMariadb) {
       rejectDifference(
         this.context,
-        `MySqlConnector also captures MariaDB here. In ${ORIGINAL} it fails, and MariaDB needs MariaDbConnector, whose records have other names.`,
+        `MySqlConnector also captures MariaDB here. In ${DEBEZIUM} it fails, and MariaDB needs MariaDbConnector, whose records have other names.`,
       )
     }
     await this.#zone.compareWith(server)

@@ -3,7 +3,7 @@
 import { rejectDifference, type Properties, type TaskContext } from '../../../connect/api/index.ts'
 import { findTimeZone, UTC, type TimeZone } from '../../common/time-zone.ts'
 import type { TableDefinition } from '../common/captured-table.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import type { Cell, Timestamp } from './cells.ts'
 import type { MysqlServer } from './server.ts'
 
@@ -26,7 +26,7 @@ export class ConnectionZone {
     this.#context = context
 
     if (this.#name !== 'SERVER' && this.#zone === null)
-      rejectDifference(context, `${SETTING} is not a known time zone, which ${ORIGINAL} rejects.`)
+      rejectDifference(context, `${SETTING} is not a known time zone, which ${DEBEZIUM} rejects.`)
   }
 
   /** LOCAL is the zone of the JVM, and Kafkette behaves like a worker in UTC. */
@@ -51,7 +51,7 @@ export class ConnectionZone {
   guard(table: TableDefinition<Cell>): TableDefinition<Cell> {
     if (!this.#differsFromServer) return table
 
-    const message = `TIMESTAMP values are read in UTC. ${SETTING}=${this.#name} is not the server's time zone, so ${ORIGINAL} shifts the values of a snapshot by the difference, but not those from the binlog.`
+    const message = `TIMESTAMP values are read in UTC. ${SETTING}=${this.#name} is not the server's time zone, so ${DEBEZIUM} shifts the values of a snapshot by the difference, but not those from the binlog.`
     const columns = table.columns.map((column) => {
       const { type } = column
       if (type === null || column.typeName !== 'TIMESTAMP') return column

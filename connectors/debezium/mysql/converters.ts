@@ -4,7 +4,7 @@ import {
   ConnectError,
   FLOAT32_SCHEMA,
   FLOAT64_SCHEMA,
-  followsOriginal,
+  followsJava,
   INT16_SCHEMA,
   rejectDifference,
   STRING_SCHEMA,
@@ -15,7 +15,7 @@ import {
 import type { CapturedColumn as MappedColumn, TableDefinition } from '../common/captured-table.ts'
 import { componentsOf } from '../common/component-settings.ts'
 import { matchesAny, nameFilter } from '../common/name-filters.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { parsedWith, stringType, type ColumnType } from '../common/semantic-types.ts'
 import {
   dateTimeOf,
@@ -118,7 +118,7 @@ function jdbcSinkConverter(options: Properties, context: PluginContext): Convert
     if (kind.types.test(column.type)) return replacementOf(candidate, kind.typeOf(candidate))
     rejectDifference(
       context,
-      `selector.${kind.name} of JdbcSinkDataTypesConverter does not apply to ${id} of type ${column.typeName}. ${ORIGINAL} converts the driver's internal form of its values.`,
+      `selector.${kind.name} of JdbcSinkDataTypesConverter does not apply to ${id} of type ${column.typeName}. ${DEBEZIUM} converts the driver's internal form of its values.`,
     )
     return null
   }
@@ -132,7 +132,7 @@ function flagType({ id, column }: Candidate, context: PluginContext): ColumnType
     if (value >= limit || value < -limit) {
       rejectDifference(
         context,
-        `JdbcSinkDataTypesConverter gives 1 for every positive value of ${id}. In ${ORIGINAL}, a large value overflows and can give 0.`,
+        `JdbcSinkDataTypesConverter gives 1 for every positive value of ${id}. In ${DEBEZIUM}, a large value overflows and can give 0.`,
       )
     }
     return Number(value > 0)
@@ -150,7 +150,7 @@ function textType({ id, column }: Candidate, context: PluginContext): ColumnType
     if (isUtf8 || (!isWide && Buffer.byteLength(text) === text.length)) return text
     rejectDifference(
       context,
-      `JdbcSinkDataTypesConverter decodes ${id} as ${charset}. ${ORIGINAL} decodes it as UTF-8, which damages the text.`,
+      `JdbcSinkDataTypesConverter decodes ${id} as ${charset}. ${DEBEZIUM} decodes it as UTF-8, which damages the text.`,
     )
     return text
   })
@@ -180,8 +180,8 @@ function zeroDateConverter(options: Properties, context: PluginContext): Convert
       const isFirst = started.get(id) !== definition
       started.set(id, definition)
       if (!isFirst || value === null || value === fallback) return value ?? fallback
-      const message = `ZeroDateFallbackConverter keeps the first value of ${id}. ${ORIGINAL} replaces it with the fallback, after each start and each change of the table.`
-      return followsOriginal(context, message) ? fallback : value
+      const message = `ZeroDateFallbackConverter keeps the first value of ${id}. ${DEBEZIUM} replaces it with the fallback, after each start and each change of the table.`
+      return followsJava(context, message) ? fallback : value
     }
     const schema = type.schema.with({ optional: fallback === null })
     const convert = ({ days, micros, storedDays = days }: Timestamp): Value =>

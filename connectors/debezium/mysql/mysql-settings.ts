@@ -14,7 +14,7 @@ import {
   integerFrom,
   matching,
   oneOf,
-  ORIGINAL,
+  DEBEZIUM,
   SHARED_RULES,
 } from '../common/java-validation.ts'
 import {
@@ -224,7 +224,7 @@ const OLDER_NAMES = {
 } as const
 
 export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
   declares: (name, properties) => COMPONENTS.declares(name, properties),
@@ -243,11 +243,11 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
     },
     {
       names: 'database.connectionTimeZone database.forceConnectionTimeZoneToSession',
-      reason: `TIMESTAMP columns are always read in UTC. ${ORIGINAL} shifts them in a snapshot unless the connection's time zone is the server's.`,
+      reason: `TIMESTAMP columns are always read in UTC. ${DEBEZIUM} shifts them in a snapshot unless the connection's time zone is the server's.`,
     },
     {
       names: 'database.serverTimezone',
-      reason: `TIMESTAMP columns are always read in UTC, and ${ORIGINAL} reads only database.connectionTimeZone.`,
+      reason: `TIMESTAMP columns are always read in UTC, and ${DEBEZIUM} reads only database.connectionTimeZone.`,
     },
     {
       names: `database.jdbc.driver database.protocol
@@ -291,12 +291,12 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
     ...signalProblems(values),
     ...COMPONENTS.problems(properties),
   ],
-  rejectedByOriginal: (_values, properties) => rejectedByOriginal(properties),
+  rejectedByJava: (_values, properties) => rejectedByJava(properties),
   warn: (values, properties) => [...signalWarnings(values), ...COMPONENTS.warnings(properties)],
 })
 
 /** Debezium validates the settings of its schema history only when the task starts. */
-function rejectedByOriginal(properties: Properties): SettingProblem[] {
+function rejectedByJava(properties: Properties): SettingProblem[] {
   const usesTopic = (properties[HISTORY] ?? 'KafkaSchemaHistory')
     .trim()
     .endsWith('KafkaSchemaHistory')

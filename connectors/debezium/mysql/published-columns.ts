@@ -1,11 +1,7 @@
 // Debezium derives some attributes of a column from its DDL differently than the server does.
 import { isDeepStrictEqual } from 'node:util'
-import {
-  followsOriginal,
-  rejectDifference,
-  type PluginContext,
-} from '../../../connect/api/index.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { followsJava, rejectDifference, type PluginContext } from '../../../connect/api/index.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { qualifiedName, type Column, type Table } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { defaultCellOf } from './default-cells.ts'
@@ -13,7 +9,7 @@ import { defaultCellOf } from './default-cells.ts'
 interface Difference {
   /** Null if only the spelling in a schema change event differs. */
   readonly message: string | null
-  readonly original: Partial<Column>
+  readonly inDebezium: Partial<Column>
 }
 
 /** Returns the column as Debezium sees it in strict mode, and otherwise warns of each difference. */
@@ -24,9 +20,9 @@ export function publishedColumn(
   context: PluginContext,
 ): Column {
   const published = { ...column }
-  for (const { message, original } of differencesOf(column, id, hasComments)) {
-    const applies = message === null ? context.strict === true : followsOriginal(context, message)
-    if (applies) Object.assign(published, original)
+  for (const { message, inDebezium } of differencesOf(column, id, hasComments)) {
+    const applies = message === null ? context.strict === true : followsJava(context, message)
+    if (applies) Object.assign(published, inDebezium)
   }
   return published
 }
@@ -37,7 +33,7 @@ export function checkDefinition(table: Table, context: PluginContext): void {
   if (table.hadDependentClauses === true) {
     rejectDifference(
       context,
-      `A clause of ALTER TABLE ${id} depends on a later one, as in a swap of two column names. ${ORIGINAL} applies the clauses one at a time, and then fails or publishes wrong columns or keys. Use separate statements.`,
+      `A clause of ALTER TABLE ${id} depends on a later one, as in a swap of two column names. ${DEBEZIUM} applies the clauses one at a time, and then fails or publishes wrong columns or keys. Use separate statements.`,
     )
   }
 
@@ -45,41 +41,41 @@ export function checkDefinition(table: Table, context: PluginContext): void {
     if (charset !== 'binary' || !/CHAR|TEXT/.test(typeName)) continue
     rejectDifference(
       context,
-      `${id}.${name} has the character set binary, so its values are bytes, as on the server. ${ORIGINAL} makes them strings if it reads the definition from the binlog.`,
+      `${id}.${name} has the character set binary, so its values are bytes, as on the server. ${DEBEZIUM} makes them strings if it reads the definition from the binlog.`,
     )
   }
 }
 
 function* differencesOf(column: Column, id: string, hasComments: boolean): Generator<Difference> {
   if (column.formerComment !== undefined && hasComments) {
-    const message = `CHANGE has removed the comment of ${id}, as on the server. ${ORIGINAL} keeps it.`
-    yield { message, original: { comment: column.formerComment } }
+    const message = `CHANGE has removed the comment of ${id}, as on the server. ${DEBEZIUM} keeps it.`
+    yield { message, inDebezium: { comment: column.formerComment } }
   }
 
   if (column.type === 'double' && /^REAL\b/.test(column.typeName)) {
-    const message = `The REAL column ${id} is a FLOAT64, as on the server. ${ORIGINAL} makes it a FLOAT32 if it reads the definition from the binlog.`
-    yield { message, original: { type: 'real' } }
+    const message = `The REAL column ${id} is a FLOAT64, as on the server. ${DEBEZIUM} makes it a FLOAT32 if it reads the definition from the binlog.`
+    yield { message, inDebezium: { type: 'real' } }
   }
 
   if (column.lacksNotNull === true) {
-    const message = `The key column ${id} is required, as on the server. ${ORIGINAL} makes it optional after a CHANGE or MODIFY without NOT NULL.`
-    yield { message, original: { isOptional: true } }
+    const message = `The key column ${id} is required, as on the server. ${DEBEZIUM} makes it optional after a CHANGE or MODIFY without NOT NULL.`
+    yield { message, inDebezium: { isOptional: true } }
   }
 
   const members = column.verbatimMembers?.map((text) =>
     text.replaceAll("\\'", "'").replaceAll("''", "'"),
   )
   if (members !== undefined && !isDeepStrictEqual(members, column.members)) {
-    const message = `The members of ${id} are those of the server. ${ORIGINAL} keeps the escape sequences and trailing spaces of their DDL, in the schema and in values from the binlog.`
-    yield { message, original: { members } }
+    const message = `The members of ${id} are those of the server. ${DEBEZIUM} keeps the escape sequences and trailing spaces of their DDL, in the schema and in values from the binlog.`
+    yield { message, inDebezium: { members } }
   }
 
   if (column.default !== undefined && column.default.kind !== 'now') {
     const { text, verbatim = text } = column.default
-    const original = { default: { kind: 'verbatim', text: verbatim } } as const
-    const isSame = isDeepStrictEqual(readDefault(column), readDefault({ ...column, ...original }))
-    const message = `The default of ${id} is that of the server. ${ORIGINAL} takes the text of the literal, without decoding or padding it.`
-    yield { message: isSame ? null : message, original }
+    const inDebezium = { default: { kind: 'verbatim', text: verbatim } } as const
+    const isSame = isDeepStrictEqual(readDefault(column), readDefault({ ...column, ...inDebezium }))
+    const message = `The default of ${id} is that of the server. ${DEBEZIUM} takes the text of the literal, without decoding or padding it.`
+    yield { message: isSame ? null : message, inDebezium }
   }
 }
 

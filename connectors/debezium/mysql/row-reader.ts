@@ -1,7 +1,7 @@
-import { DataError, followsOriginal } from '../../../connect/api/index.ts'
+import { DataError, followsJava } from '../../../connect/api/index.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import type { KeyValue, RowLookup, RowReader } from '../common/reselector.ts'
 import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Column } from './catalog.ts'
@@ -45,8 +45,8 @@ export class MysqlRowReader implements RowReader<Cell> {
 
   #cellOf(column: Column, description: string, bytes: Buffer): Cell {
     const { values, context } = this.#scope
-    const message = `${ORIGINAL} fails on a reselected value of ${description}.`
-    if (column.type === 'time' && followsOriginal(context, `${message} It is converted here.`)) {
+    const message = `${DEBEZIUM} fails on a reselected value of ${description}.`
+    if (column.type === 'time' && followsJava(context, `${message} It is converted here.`)) {
       throw new DataError(message)
     }
     const cell = resultParserOf(column, values['enable.time.adjuster'])(bytes)

@@ -1,5 +1,5 @@
 import {
-  followsOriginal,
+  followsJava,
   INT32_SCHEMA,
   INT64_SCHEMA,
   optionalSchema,
@@ -11,7 +11,7 @@ import {
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { UnpositionedRecord } from '../common/change-emitter.ts'
 import { structOf } from '../common/envelope.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Column, Table, TableName } from './catalog.ts'
 import { COLUMN_TYPES } from './column-types.ts'
@@ -93,9 +93,9 @@ export class SchemaChangeEvents {
     const ids = new Map(tables.map((table) => [`${table.database}.${table.name}`, table]))
     // The capacity of a HashSet that is created from another set.
     const order = namesInHashOrder([...ids.keys()], Math.max(16, Math.floor(ids.size / 0.75) + 1))
-    const [ours, original] = [listOf(tables), listOf(order.flatMap((id) => ids.get(id) ?? []))]
-    const message = `For a statement on several tables, source.table lists them in the statement's order. ${ORIGINAL} orders them by a hash.`
-    return ours !== original && followsOriginal(this.#scope.context, message) ? original : ours
+    const [ours, inDebezium] = [listOf(tables), listOf(order.flatMap((id) => ids.get(id) ?? []))]
+    const message = `For a statement on several tables, source.table lists them in the statement's order. ${DEBEZIUM} orders them by a hash.`
+    return ours !== inDebezium && followsJava(this.#scope.context, message) ? inDebezium : ours
   }
 
   create(

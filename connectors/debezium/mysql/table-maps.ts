@@ -1,6 +1,6 @@
-import { ConnectError, followsOriginal, rejectDifference } from '../../../connect/api/index.ts'
+import { ConnectError, followsJava, rejectDifference } from '../../../connect/api/index.ts'
 import type { CapturedTable } from '../common/captured-table.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { findMismatch, RowDecoder, wireColumnsOf, type TableMap } from './binlog/row-decoder.ts'
 import type { MysqlCaptureScope } from './capture-scope.ts'
 import type { Catalog, Table, TableName } from './catalog.ts'
@@ -58,10 +58,10 @@ export class TableMaps {
     if ((await this.#join(map)) === null) return
     const [scope, catalog] = [this.#scope, this.#catalog]
     const subject = `The columns of ${map.database}.${map.name} at ${from.file}:${from.position} are not known.`
-    if (this.#givesUpLikeOriginal(map)) {
+    if (this.#givesUpLikeDebezium(map)) {
       return this.#skipOrFail(
         map,
-        `${subject} As in ${ORIGINAL}, the schema history must have the table.`,
+        `${subject} As in ${DEBEZIUM}, the schema history must have the table.`,
       )
     }
     catalog.markUnknown(map)
@@ -88,17 +88,17 @@ export class TableMaps {
   }
 
   /** Debezium never asks the server. A table is marked unknown where our own parser is at fault. */
-  #givesUpLikeOriginal(map: TableMap): boolean {
+  #givesUpLikeDebezium(map: TableMap): boolean {
     const { context } = this.#scope
     if (this.#catalog.isUnknown(map)) return false
     const subject = `The definition of ${map.database}.${map.name} is read from the server, because the schema history`
     if (this.#catalog.get(map) === undefined) {
-      const message = `${subject} lacks it. ${ORIGINAL} applies inconsistent.schema.handling.mode, and fails by default.`
-      return followsOriginal(context, message)
+      const message = `${subject} lacks it. ${DEBEZIUM} applies inconsistent.schema.handling.mode, and fails by default.`
+      return followsJava(context, message)
     }
     rejectDifference(
       context,
-      `${subject} does not match the binlog. ${ORIGINAL} fails if the number of columns differs, and otherwise uses the old definition.`,
+      `${subject} does not match the binlog. ${DEBEZIUM} fails if the number of columns differs, and otherwise uses the old definition.`,
     )
     return false
   }

@@ -13,7 +13,7 @@ import {
 import { SourceBlock } from '../common/envelope.ts'
 import { FilterChecker } from '../common/filter-checker.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { readSettings, type SharedValues } from '../common/shared-settings.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
 import {
@@ -96,7 +96,7 @@ export class CaptureScope {
     if (names.size < table.columns.length) {
       rejectDifference(
         this.context,
-        `Table ${table.namespace}.${table.name} has columns whose names differ only in case. They are captured here, but ${ORIGINAL} fails.`,
+        `Table ${table.namespace}.${table.name} has columns whose names differ only in case. They are captured here, but ${DEBEZIUM} fails.`,
       )
     }
 

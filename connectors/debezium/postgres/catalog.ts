@@ -1,8 +1,8 @@
 import type { Client } from 'pg'
-import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
+import { ConnectError, followsJava } from '../../../connect/api/index.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import type { CapturedColumn, TableDefinition } from '../common/captured-table.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import type { ColumnType } from '../common/semantic-types.ts'
 import type { CaptureScope } from './capture-scope.ts'
 import { defaultValueOf } from './column-defaults.ts'
@@ -189,15 +189,15 @@ export class Catalog {
     const [named] = await selectRows<{ oid: number }>(this.#client, BY_NAME, [namespace, name])
     const current = await this.#constraints(oid)
     const ours = constraintsAtChange(relation, current)
-    const original = this.#constraintsByName(
+    const inDebezium = this.#constraintsByName(
       relation,
       named?.oid === oid ? current : await this.#constraints(named?.oid ?? 0),
     )
-    const message = `The key, optionality and defaults of ${namespace}.${name} are those at the time of a change. ${ORIGINAL} takes them from the included columns of the table that has this name now, and gets another schema.`
+    const message = `The key, optionality and defaults of ${namespace}.${name} are those at the time of a change. ${DEBEZIUM} takes them from the included columns of the table that has this name now, and gets another schema.`
     const oursTable = await this.#tableOf(relation, ours)
-    const isSame = this.#outline(oursTable, ours) === this.#outline(oursTable, original)
-    if (isSame || !followsOriginal(this.#scope.context, message)) return oursTable
-    return await this.#tableOf(relation, original)
+    const isSame = this.#outline(oursTable, ours) === this.#outline(oursTable, inDebezium)
+    if (isSame || !followsJava(this.#scope.context, message)) return oursTable
+    return await this.#tableOf(relation, inDebezium)
   }
 
   /**
@@ -265,7 +265,7 @@ export class Catalog {
           entries.get(oid),
           oid === typeOid ? this.#knownLabels : this.#nestedLabels,
         )
-      const resolved = this.#withOriginalScale(resolveType(entryOf, typeOid, modifier), id)
+      const resolved = this.#withDebeziumScale(resolveType(entryOf, typeOid, modifier), id)
       const type = this.#types.of(resolved, id)
       const [length, scale] = sizeOf(resolved)
       const typeName = entries.get(typeOid)?.name ?? resolved.name
@@ -291,15 +291,15 @@ export class Catalog {
     const known = cache.get(oid) ?? labels
     cache.set(oid, known)
     if (JSON.stringify(known) === JSON.stringify(labels)) return entry
-    const message = `Schemas list the current values of the enum ${name}. ${ORIGINAL} keeps the old list until a column of exactly that type has a new value.`
-    return followsOriginal(this.#scope.context, message) ? { ...entry, labels: known } : entry
+    const message = `Schemas list the current values of the enum ${name}. ${DEBEZIUM} keeps the old list until a column of exactly that type has a new value.`
+    return followsJava(this.#scope.context, message) ? { ...entry, labels: known } : entry
   }
 
-  #withOriginalScale(type: PostgresType, column: string): PostgresType {
+  #withDebeziumScale(type: PostgresType, column: string): PostgresType {
     const [, scale] = sizeOf(type)
     if (scale >= 0) return type
-    const message = `Column ${column} has the scale ${scale}. ${ORIGINAL} reads it as ${scale + 2048}.`
-    if (!followsOriginal(this.#scope.context, message)) return type
+    const message = `Column ${column} has the scale ${scale}. ${DEBEZIUM} reads it as ${scale + 2048}.`
+    if (!followsJava(this.#scope.context, message)) return type
     const element = type.element && { ...type.element, hasUnsignedScale: true }
     return { ...type, element, hasUnsignedScale: true }
   }
@@ -307,8 +307,8 @@ export class Catalog {
   #streamedName(type: ColumnType<string>, column: string): ColumnType<string> {
     const { values, context } = this.#scope
     if (values['include.unknown.datatypes']) return type
-    const message = `Streamed values of ${column}, which has the type name, are kept. ${ORIGINAL} drops them unless include.unknown.datatypes=true.`
-    return { ...type, convert: (text) => (followsOriginal(context, message) ? null : text) }
+    const message = `Streamed values of ${column}, which has the type name, are kept. ${DEBEZIUM} drops them unless include.unknown.datatypes=true.`
+    return { ...type, convert: (text) => (followsJava(context, message) ? null : text) }
   }
 }
 

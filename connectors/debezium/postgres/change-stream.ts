@@ -1,6 +1,6 @@
 import {
   ConnectError,
-  followsOriginal,
+  followsJava,
   optionalSchema,
   STRING_SCHEMA,
   structSchema,
@@ -13,7 +13,7 @@ import type { RowChange, ChangeEmitter, ChangeOperation } from '../common/change
 import { structOf, TRANSACTION_BLOCK, type SnapshotMarker } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { adjustFieldName } from '../common/names.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { binaryType, type ColumnType } from '../common/semantic-types.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
@@ -334,8 +334,8 @@ export class PostgresChangeStream {
   async #define(relation: Relation, row: Tuple | null): Promise<StreamedTable | null> {
     const previous = row === null ? null : this.#tableOf(relation.oid)
     if (row !== null && !this.#catalog.refreshLabels(relation, row)) {
-      const message = `A row of ${relation.namespace}.${relation.name} has a null or an enum value that its schema does not allow, so the schema is adjusted. ${ORIGINAL} keeps the schema, and replaces a null with the default or an empty value.`
-      if (followsOriginal(this.#scope.context, message)) return previous
+      const message = `A row of ${relation.namespace}.${relation.name} has a null or an enum value that its schema does not allow, so the schema is adjusted. ${DEBEZIUM} keeps the schema, and replaces a null with the default or an empty value.`
+      if (followsJava(this.#scope.context, message)) return previous
     }
     this.#tables.set(relation.oid, null)
     if (!this.#scope.includes(relation)) return null

@@ -7,7 +7,7 @@ import {
   fieldValuesOf,
   FLOAT32_SCHEMA,
   FLOAT64_SCHEMA,
-  followsOriginal,
+  followsJava,
   Instant,
   INT16_SCHEMA,
   INT32_SCHEMA,
@@ -25,7 +25,7 @@ import { isInt64 } from '../../../src/base/int64.ts'
 import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { structOf } from '../common/envelope.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import {
   binaryType,
   decimalType,
@@ -267,10 +267,10 @@ export class ColumnTypes {
   #array(element: PostgresType, column: string): TextType | null {
     const item = this.#item(element, column)
     if (item === null) return null
-    const message = `The items of ${column}, an array of an unknown type, are optional. In ${ORIGINAL} they are required, so an array with NULL cannot be converted.`
+    const message = `The items of ${column}, an array of an unknown type, are optional. In ${DEBEZIUM} they are required, so an array with NULL cannot be converted.`
     // Debezium also makes the elements of an enum array required.
     const optional =
-      item === this.#unknown ? !followsOriginal(this.#context, message) : element.labels === null
+      item === this.#unknown ? !followsJava(this.#context, message) : element.labels === null
     const valueSchema = item.schema.with({ optional })
     const convertItem = (text: string | null): Value => {
       if (text === null && !optional)
@@ -296,17 +296,17 @@ export class ColumnTypes {
   #item(element: PostgresType, column: string): TextType | null {
     const item = NO_ARRAYS.has(element.name) ? null : this.#scalar(element)
     if (element.isDomain !== true || item === this.#unknown) return item
-    const message = `Column ${column} is an array of a domain, and is mapped like an array of the base type. ${ORIGINAL} treats it as an unknown type, which it omits by default.`
-    return followsOriginal(this.#context, message) ? this.#unknown : item
+    const message = `Column ${column} is an array of a domain, and is mapped like an array of the base type. ${DEBEZIUM} treats it as an unknown type, which it omits by default.`
+    return followsJava(this.#context, message) ? this.#unknown : item
   }
 
   /** Returns null unless the array has several dimensions and Debezium's result applies. */
   #nullsForInnerArrays(text: string, { name }: PostgresType, column: string): null[] | null {
     if (text[text.indexOf('{') + 1] !== '{' || TEMPORAL_ITEMS.test(name)) return null
-    const subject = `A multidimensional array in ${column} cannot be converted. For each inner array, ${ORIGINAL} writes`
+    const subject = `A multidimensional array in ${column} cannot be converted. For each inner array, ${DEBEZIUM} writes`
     if (!NULLED_ITEMS.test(name)) {
       rejectDifference(this.#context, `${subject} the address of a Java object.`)
-    } else if (followsOriginal(this.#context, `${subject} null.`)) {
+    } else if (followsJava(this.#context, `${subject} null.`)) {
       return Array.from({ length: outerLength(text) }, () => null)
     }
     return null
@@ -355,8 +355,8 @@ export class ColumnTypes {
   #inHashOrder<V>(map: Map<string, V>, stored = map): Map<string, V | null> {
     const keys = namesInHashOrder([...stored.keys()])
     if ([...map.keys()].every((key, index) => key === keys[index])) return map
-    const message = `The keys of an hstore value are sorted by length. ${ORIGINAL} orders them by a hash.`
-    if (!followsOriginal(this.#context, message)) return map
+    const message = `The keys of an hstore value are sorted by length. ${DEBEZIUM} orders them by a hash.`
+    if (!followsJava(this.#context, message)) return map
     return new Map(keys.map((key) => [key, map.get(key) ?? null]))
   }
 

@@ -14,7 +14,7 @@ import {
   integerFrom,
   matching,
   oneOf,
-  ORIGINAL,
+  DEBEZIUM,
   SHARED_RULES,
 } from '../common/java-validation.ts'
 import { GUARDRAIL_SETTINGS } from '../common/guardrail.ts'
@@ -280,7 +280,7 @@ const OLDER_NAMES = {
 } as const
 
 export const POSTGRES_SETTINGS = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
   declares: (name, properties) => COMPONENTS.declares(name, properties),
@@ -294,13 +294,13 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
         database.server.id table.ignore.builtin schema.refresh.mode include.schema.comments
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
-      inOriginal: 'ignored',
+      inJava: 'ignored',
       reason: 'It does not apply to PostgreSQL with pgoutput.',
     },
     {
       names: 'truncate.handling.mode',
       accepted: ['skip'],
-      inOriginal: 'removed',
+      inJava: 'removed',
       reason: 'Debezium has removed it. Use skipped.operations=none.',
     },
     {
@@ -321,7 +321,7 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
     ...signalProblems(values),
     ...COMPONENTS.problems(properties),
   ],
-  rejectedByOriginal: (_values, properties) => brokenRules(RULES, properties),
+  rejectedByJava: (_values, properties) => brokenRules(RULES, properties),
   warn: (values, properties, { strict }) => [
     ...signalWarnings(values),
     ...COMPONENTS.warnings(properties),
@@ -335,12 +335,12 @@ export function differentModes(values: PostgresValues): string[] {
   const messages: string[] = []
   if (values['plugin.name'].toLowerCase() === 'decoderbufs') {
     messages.push(
-      `The connector always decodes with pgoutput. Without plugin.name=pgoutput, ${ORIGINAL} uses decoderbufs, and fails unless the server has that extension.`,
+      `The connector always decodes with pgoutput. Without plugin.name=pgoutput, ${DEBEZIUM} uses decoderbufs, and fails unless the server has that extension.`,
     )
   }
   if (values['lsn.flush.mode'].toLowerCase() === 'connector_and_driver') {
     messages.push(
-      `lsn.flush.mode=connector_and_driver acts like connector. In ${ORIGINAL}, the driver also advances the slot past the stored offset.`,
+      `lsn.flush.mode=connector_and_driver acts like connector. In ${DEBEZIUM}, the driver also advances the slot past the stored offset.`,
     )
   }
   return messages

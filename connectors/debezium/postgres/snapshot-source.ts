@@ -1,5 +1,5 @@
 import type { Client } from 'pg'
-import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
+import { ConnectError, followsJava } from '../../../connect/api/index.ts'
 import { isPostgresUnavailable, quotePostgresName } from '../../databases/postgres.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { KeyPart } from '../signals/chunk-keys.ts'
@@ -152,7 +152,7 @@ export class PostgresSnapshotSource implements SnapshotSource {
   #keyColumnOf(client: Client, table: TableEntry, column: PostgresColumn): KeyColumn {
     const { name, typeName, isOptional } = column
     const difference = `The incremental snapshot of ${idOf(table)} is ordered by a column of type time. Debezium fails to read such a table.`
-    if (typeName === 'time' && followsOriginal(this.#options.scope.context, difference)) {
+    if (typeName === 'time' && followsJava(this.#options.scope.context, difference)) {
       throw new ConnectError(`Debezium cannot order it by ${name}, which has the type time.`)
     }
     const sql = `${quoteTable(table)}.${quotePostgresName(name)}`

@@ -1,10 +1,10 @@
 import type { Client } from 'pg'
-import { ConnectError, followsOriginal } from '../../../connect/api/index.ts'
+import { ConnectError, followsJava } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import type { CapturedTable, CapturedRow, SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
@@ -124,9 +124,9 @@ async function beginSnapshot(
 ): Promise<void> {
   const { values, context } = scope
   const mode = values['snapshot.isolation.mode']
-  const message = `The snapshot reads all tables at one point in time. With snapshot.isolation.mode=${mode} and no new slot, ${ORIGINAL} reads each table at its own.`
+  const message = `The snapshot reads all tables at one point in time. With snapshot.isolation.mode=${mode} and no new slot, ${DEBEZIUM} reads each table at its own.`
   const isWeaker = exportedName === null && mode.startsWith('read_')
-  const level = isWeaker && followsOriginal(context, message) ? 'READ COMMITTED' : 'REPEATABLE READ'
+  const level = isWeaker && followsJava(context, message) ? 'READ COMMITTED' : 'REPEATABLE READ'
   await client.query(`BEGIN ISOLATION LEVEL ${level}, READ ONLY`)
 }
 

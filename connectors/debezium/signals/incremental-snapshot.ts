@@ -1,9 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import {
-  followsOriginal,
-  type SourceMap,
-  type SourceTaskContext,
-} from '../../../connect/api/index.ts'
+import { followsJava, type SourceMap, type SourceTaskContext } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { ChangeEmitter, UnpositionedRecord } from '../common/change-emitter.ts'
@@ -92,13 +88,13 @@ export class IncrementalSnapshot {
   /** Turns the `data-collections` of a signal into IDs. */
   expand(source: SnapshotSource, patterns: readonly string[], ids: readonly string[]): string[] {
     const all = expandPatterns(patterns, ids)
-    const original = expandPatterns(
+    const inDebezium = expandPatterns(
       patterns,
       ids.filter((id) => source.matchesPatterns?.(id) ?? true),
     )
-    const missed = all.find((id) => !original.includes(id))
+    const missed = all.find((id) => !inDebezium.includes(id))
     const difference = `A pattern in a signal matches ${missed}. Debezium matches only the collections that the task has published a record of. List the names instead.`
-    return missed !== undefined && followsOriginal(this.#context, difference) ? original : all
+    return missed !== undefined && followsJava(this.#context, difference) ? inDebezium : all
   }
 
   add(tables: readonly TableRequest[], correlationId: string | null): void {
@@ -226,7 +222,7 @@ export class IncrementalSnapshot {
     const difference =
       'The incremental snapshot continues with the next table after a failure. Debezium does not read the waiting tables.'
     if (!this.isRunning || source.quirks.abortsAfterFailure !== true) return
-    if (!followsOriginal(this.#context, difference)) return
+    if (!followsJava(this.#context, difference)) return
     while (this.isRunning)
       this.#endTable(source.quirks.failureStatus ?? 'SQL_EXCEPTION', 'An earlier table failed.')
   }
@@ -269,7 +265,7 @@ export class IncrementalSnapshot {
     const rows = lastRowsByKey(chunk.rows, hasRecordKey)
     if (rows.length === chunk.rows.length) return chunk
     const difference = `The incremental snapshot of ${id} publishes every row. The rows have no unique record key, so Debezium publishes only one row for each key in a chunk. Set message.key.columns to unique columns.`
-    return followsOriginal(this.#context, difference) ? { ...chunk, rows } : chunk
+    return followsJava(this.#context, difference) ? { ...chunk, rows } : chunk
   }
 
   #endTable(status: Status, reason?: string): void {

@@ -1,10 +1,6 @@
 // The channels that are polled. The source channel is part of the stream.
 import { readFileSync, statSync, truncateSync } from 'node:fs'
-import {
-  followsOriginal,
-  type SourceMap,
-  type SourceTaskContext,
-} from '../../../connect/api/index.ts'
+import { followsJava, type SourceMap, type SourceTaskContext } from '../../../connect/api/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { decodeConfigText } from '../../../src/base/properties-text.ts'
 import { MAX_SIGNAL_LENGTH, parseSignal, type Signal } from './signal-data.ts'
@@ -43,7 +39,7 @@ export class FileChannel implements SignalChannel {
     const lines = decodeConfigText(bytes).split(/\r\n?|\n/)
     truncateSync(path)
     const difference = `${path} starts with a byte order mark, so Debezium cannot read its first signal`
-    if ((bytes[0] ?? 0) >= 0xef && followsOriginal(this.#context, difference)) {
+    if ((bytes[0] ?? 0) >= 0xef && followsJava(this.#context, difference)) {
       lines[0] = `\uFEFF${lines[0]}`
     }
     const problems: string[] = []

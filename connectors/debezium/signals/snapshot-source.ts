@@ -44,7 +44,7 @@ export interface TableReader {
 
 export type OpenedTable = TableReader | 'UNKNOWN_SCHEMA' | 'NO_PRIMARY_KEY'
 
-/** How a connector's original differs from the other Debezium connectors. */
+/** How one of Debezium's connectors differs from the others. */
 export interface Quirks {
   /** After a failed query, it does not read the waiting tables. */
   readonly abortsAfterFailure?: boolean
@@ -60,7 +60,7 @@ export interface SnapshotSource {
   readonly quirks: Quirks
   /** The IDs of the captured tables. */
   listTables(): Promise<readonly string[]>
-  /** Whether the original considers a table when it expands a pattern. By default, it does. */
+  /** Whether Debezium considers a table when it expands a pattern. By default, it does. */
   matchesPatterns?(tableId: string): boolean
   openTable(request: TableRequest): Promise<OpenedTable>
   insertWatermark(id: string, type: string, data: Readonly<Record<string, string>>): Promise<void>

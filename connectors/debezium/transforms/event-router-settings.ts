@@ -5,7 +5,7 @@ import {
 } from '../../../connect/api/index.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
 import { ADJUSTMENT_MODES } from '../common/avro-names.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { checkRegex } from './transform-plugin.ts'
 
 export interface Placement {
@@ -121,7 +121,7 @@ const SETTINGS = {
 export type EventRouterValues = ValuesOf<typeof SETTINGS>
 
 export const eventRouterSettings = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SETTINGS,
   renamed: { 'debezium.op.invalid.behavior': 'table.op.invalid.behavior' },
   removed: {

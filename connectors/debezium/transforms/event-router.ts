@@ -1,7 +1,7 @@
 import {
   ConnectError,
   DataError,
-  followsOriginal,
+  followsJava,
   NULL_VALUE,
   sameSchema,
   Schema,
@@ -15,7 +15,7 @@ import {
   type Value,
 } from '../../../connect/api/index.ts'
 import { cacheByName, JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import {
   DerivedSchemas,
   envelopeOf,
@@ -228,8 +228,8 @@ class EventRouter implements Transform {
       this.#firstEnvelopes.shift()
     }
     if (first === undefined || sameSchema(first, schema)) return schema
-    const message = `Each outbox envelope has its own schema, named after its route. ${ORIGINAL} reuses the schema of the first event with the same ${isVersioned ? 'version' : 'payload schema'}.`
-    return followsOriginal(this.#context, message) ? first : schema
+    const message = `Each outbox envelope has its own schema, named after its route. ${DEBEZIUM} reuses the schema of the first event with the same ${isVersioned ? 'version' : 'payload schema'}.`
+    return followsJava(this.#context, message) ? first : schema
   }
 }
 

@@ -4,7 +4,7 @@ import {
   type ValuesOf,
 } from '../../../connect/api/index.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 
 export interface DeleteHandling {
   /** `null-value` keeps the row's schema, whereas a `tombstone` has no schema. */
@@ -119,7 +119,7 @@ const SETTINGS = {
 export type ExtractStateValues = ValuesOf<typeof SETTINGS>
 
 export const extractStateSettings = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SETTINGS,
   removed: {
     'delete.handling.mode': MODE,

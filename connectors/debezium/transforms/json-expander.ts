@@ -1,6 +1,6 @@
 import {
   DataError,
-  followsOriginal,
+  followsJava,
   optionalSchema,
   rejectDifference,
   Schema,
@@ -18,7 +18,7 @@ import {
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { adjustFieldName } from '../common/avro-names.ts'
-import { ORIGINAL } from '../common/java-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import type { EventRouterValues } from './event-router-settings.ts'
 
 /** An inferred type. BYTES stands for a value that has only been seen as null. */
@@ -41,10 +41,10 @@ const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"?(\s*:)?/gs
 /** JavaScript moves integer keys to the front of an object. With a prefix, no key is an integer. */
 const NAME_PREFIX = '_'
 const DIFFERENCES = {
-  renamed: `JSON expansion keeps the value of a member that field.name.adjustment.mode renames. ${ORIGINAL} loses it.`,
-  nested: `JSON expansion merges the nested types of all items in an array. ${ORIGINAL} takes them from one item, and loses the members that only other items have.`,
-  trailing: `An outbox payload with text after its JSON object is not expanded. ${ORIGINAL} discards that text.`,
-  deep: `An outbox payload with more than ${MAX_DEPTH} levels is not expanded. ${ORIGINAL} expands it.`,
+  renamed: `JSON expansion keeps the value of a member that field.name.adjustment.mode renames. ${DEBEZIUM} loses it.`,
+  nested: `JSON expansion merges the nested types of all items in an array. ${DEBEZIUM} takes them from one item, and loses the members that only other items have.`,
+  trailing: `An outbox payload with text after its JSON object is not expanded. ${DEBEZIUM} discards that text.`,
+  deep: `An outbox payload with more than ${MAX_DEPTH} levels is not expanded. ${DEBEZIUM} expands it.`,
 }
 
 /** Converts JSON text to a struct with an inferred schema (`table.expand.json.payload`). */
@@ -97,9 +97,9 @@ export class JsonExpander {
     const shapes = array.flatMap((item) => (item === null ? [] : [this.#shapeOf(item, depth + 1)]))
     let items = shapes.reduce(merge, this.#nullShape)
     if (typeof items === 'object' && shapes.length > 1) {
-      const original = shapes.reduce(mergeOneLevel)
-      const differs = JSON.stringify(original) !== JSON.stringify(items)
-      if (differs && followsOriginal(this.#context, DIFFERENCES.nested)) items = original
+      const inDebezium = shapes.reduce(mergeOneLevel)
+      const differs = JSON.stringify(inDebezium) !== JSON.stringify(items)
+      if (differs && followsJava(this.#context, DIFFERENCES.nested)) items = inDebezium
     }
     if (items === null) throw new DataError('The type of the items in an array is unknown.')
     if (typeof items === 'string' || 'items' in items) return { items }
@@ -128,7 +128,7 @@ export class JsonExpander {
       same.slice(0, 1),
     )
     const collides = firsts.length < fields.length
-    const kept = collides && followsOriginal(this.#context, DIFFERENCES.renamed) ? firsts : fields
+    const kept = collides && followsJava(this.#context, DIFFERENCES.renamed) ? firsts : fields
     return new Schema('STRUCT', { optional: shape.isRequired !== true, name, fields: kept })
   }
 
@@ -142,7 +142,7 @@ export class JsonExpander {
       const field = member === null ? null : schema.field(this.#fieldName(name))
       if (field === null) continue
       const isRenamed = field.name !== name.slice(NAME_PREFIX.length)
-      if (isRenamed && followsOriginal(this.#context, DIFFERENCES.renamed)) continue
+      if (isRenamed && followsJava(this.#context, DIFFERENCES.renamed)) continue
       struct.put(field.name, this.#valueOf(member, field.schema))
     }
     return struct
@@ -162,7 +162,7 @@ function parseObject(payload: Value, context: PluginContext): Json {
   const whole = parseOrNull(payload)
   if (whole !== null) return whole
   const first = parseOrNull(payload.slice(0, endOfFirstObject(payload)))
-  if (first !== null && followsOriginal(context, DIFFERENCES.trailing)) return first
+  if (first !== null && followsJava(context, DIFFERENCES.trailing)) return first
   throw new DataError('The payload is not valid JSON.')
 }
 

@@ -49,4 +49,5 @@ export function isParameterList(value: Parameter): value is readonly Parameter[]
 }
 
 /** A `ResultColumn.difference`. */
-export const BIT_STRING = 'has several bits, which the original reads as one INT8 or fails on'
+export const BIT_STRING =
+  "has several bits, which Confluent's JDBC source reads as one INT8 or fails on"

@@ -31,7 +31,7 @@ export function rewriteDifferenceOf(
 
   for (const block of rewrittenBlocksOf(statement, rows)) {
     if (endOfStatement(statement, block, 0, block.length) === block.length) continue
-    return `A batch for ${statement.table} repeats a key. With reWriteBatchedInserts=true the original upserts both rows in one statement, which PostgreSQL rejects`
+    return `A batch for ${statement.table} repeats a key. With reWriteBatchedInserts=true the JDBC driver upserts both rows in one statement, which PostgreSQL rejects`
   }
   return null
 }

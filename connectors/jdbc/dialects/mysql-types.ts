@@ -9,8 +9,8 @@ const NOT_NULL_FLAG = 1
 const UNSIGNED_FLAG = 32
 const BINARY_CHARSET = 63
 const ROUNDED_FLOAT =
-  'has six significant digits here, but the original reads all of them with useCursorFetch or useServerPrepStmts'
-const ZERO_YEAR = 'has the year 0000, which the original reads as 2000'
+  "has six significant digits here, but Confluent's JDBC source reads all of them with useCursorFetch or useServerPrepStmts"
+const ZERO_YEAR = "has the year 0000, which Confluent's JDBC source reads as 2000"
 /** The type codes of the protocol. */
 const TYPE = {
   tiny: 1,
@@ -116,11 +116,11 @@ function dateDifferenceOf(cell: Cell): string | null {
     Number(text.slice(8, 10)),
   )
   if (days !== null || text.startsWith('0000-00-00')) return null
-  return 'has a date that does not exist. It fails the task here, but the original reads a nearby date.'
+  return "has a date that does not exist. It fails the task here, but Confluent's JDBC source reads a nearby date."
 }
 
 function timeDifferenceOf(cell: Cell): string | null {
   return Number.parseInt(String(cell), 10) >= 24
-    ? "has a duration of 24 hours or more, which the original's driver fails on. Cast it to text."
+    ? "has a duration of 24 hours or more, which the driver of Confluent's JDBC source fails on. Cast it to text."
     : null
 }

@@ -26,7 +26,7 @@ const DESCRIBE_TABLE = `SELECT o.object_type, c.column_name, c.data_type, c.null
     ON c.owner = NVL(s.table_owner, o.owner) AND c.table_name = NVL(s.table_name, o.object_name)
   WHERE o.owner = :1 AND o.object_name = :2 AND o.object_type IN ('TABLE', 'VIEW', 'SYNONYM')
   ORDER BY c.column_id`
-/** The original omits the other types, including BINARY_DOUBLE and TIMESTAMP WITH TIME ZONE. */
+/** Confluent's source omits the other types, including BINARY_DOUBLE and TIMESTAMP WITH TIME ZONE. */
 const RESULT_TYPES = new Map<string | undefined, ResultColumn['type']>([
   ['NUMBER', 'NUMERIC'],
   ['BOOLEAN', 'BOOLEAN'],

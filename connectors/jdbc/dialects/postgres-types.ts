@@ -65,6 +65,6 @@ function parseMoney(cell: Cell): Cell {
 
 function moneyDifferenceOf(cell: Cell): string | null {
   return String(cell).includes(',')
-    ? 'has an amount with a thousands separator, which the original fails on. Cast it to numeric.'
+    ? "has an amount with a thousands separator, which Confluent's JDBC source fails on. Cast it to numeric."
     : null
 }

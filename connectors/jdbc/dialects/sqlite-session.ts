@@ -36,10 +36,13 @@ const DECLARED_TYPES = new Map<string, ValueType>(
   }).flatMap(([type, names]) => names.map((name) => [name, type as ValueType] as const)),
 )
 const DIFFERENCES = new Map([
-  ['REAL', 'is FLOAT64 here, but the original reads REAL as FLOAT32; declare it as DOUBLE'],
+  [
+    'REAL',
+    "is FLOAT64 here, but Confluent's JDBC source reads REAL as FLOAT32; declare it as DOUBLE",
+  ],
   [
     'DATETIME',
-    'is a Timestamp here, but the original reads DATETIME as a Date; declare it as TIMESTAMP',
+    "is a Timestamp here, but Confluent's JDBC source reads DATETIME as a Date; declare it as TIMESTAMP",
   ],
 ])
 /** From narrow to wide. A column has the first type that holds all of its values. */

@@ -51,7 +51,7 @@ export interface FieldEncoder {
   readonly type: ValueType
   /** Is not called for null. Throws `DataError`. */
   readonly encode: (value: Value) => Parameter
-  /** Set if the original does not convert the field. It is the type that the original sends. */
+  /** Set if Confluent's sink does not convert the field. It is the type that Confluent's sink sends. */
   readonly unconverted?: ValueType
   /** The column type that `sql.complex.types.enable` gives to a string or its array's elements. */
   readonly complex?: 'hstore' | 'jsonb'
@@ -223,7 +223,7 @@ export class FieldEncoders {
       ) {
         rejectDifference(
           this.#context,
-          'A string in timestamp.fields.list has nanoseconds before 1970, which the original writes one second late',
+          "A string in timestamp.fields.list has nanoseconds before 1970, which Confluent's JDBC sink writes one second late",
         )
       }
       return dialect.writeTimestamp(timestamp, type, calendar)

@@ -13,7 +13,7 @@ import { storedNameOf } from '../table-names.ts'
 import { FieldEncoders } from './field-encoders.ts'
 import { fieldsOf, type RecordField } from './record-fields.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
-import { isRecordError, originalToleranceOf } from './write-errors.ts'
+import { isRecordError, JAVA_SINK, javaToleranceOf } from './write-errors.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
 /** The first dialect that accepts a record stands in for an unknown one. */
@@ -48,7 +48,7 @@ class OfflineJdbcSink implements OfflineSink {
     if (this.#values['delete.enabled']) this.deleteSetting = 'delete.enabled'
     this.#planner = new WritePlanner(this.#values, this.database, context)
     this.#encoders = new FieldEncoders(this.#values, this.database, context)
-    this.#badRecords = new PreviewBadRecords(connection.properties, context, 'reports')
+    this.#badRecords = new PreviewBadRecords(connection.properties, context, JAVA_SINK)
   }
 
   async write(record: SinkRecord): Promise<OfflineSession | null> {
@@ -65,7 +65,7 @@ class OfflineJdbcSink implements OfflineSink {
       return session
     } catch (error) {
       if (!isError(error) || !isRecordError(error, this.#badRecords, this.#context)) throw error
-      this.#badRecords.compareWithOriginal(error, originalToleranceOf(error))
+      this.#badRecords.compareWithJava(error, javaToleranceOf(error))
       return this.#badRecords.report(record, error)
     }
   }
@@ -127,7 +127,7 @@ class OfflineJdbcSink implements OfflineSink {
       unconverted === 'INT64' ||
       (unconverted === 'STRING' && (typesStrings || target.kind === 'mysql'))
     ) {
-      const message = `The original writes the ${schema.name} field ${name} as ${schema.type}, which a date or time column rejects. If the column has such a type, use the TimestampConverter transform.`
+      const message = `Confluent's JDBC sink writes the ${schema.name} field ${name} as ${schema.type}, which a date or time column rejects. If the column has such a type, use the TimestampConverter transform.`
       this.#context.report('doubtful', null, message)
     }
 
@@ -135,7 +135,7 @@ class OfflineJdbcSink implements OfflineSink {
       this.#values['delete.enabled'] || this.#values['insert.mode'].toLowerCase() === 'update'
     const isComparedUuid = schema.name === 'io.debezium.data.Uuid' && field.isKey && comparesKeys
     if (typesStrings && (isComparedUuid || schema.name === 'io.debezium.data.Enum')) {
-      const message = `The original sends the field ${name} as varchar, which PostgreSQL rejects for ${isComparedUuid ? 'a uuid key in an update or a delete' : 'an enum'}. If the column has that type, add stringtype=unspecified to connection.url.`
+      const message = `Confluent's JDBC sink sends the field ${name} as varchar, which PostgreSQL rejects for ${isComparedUuid ? 'a uuid key in an update or a delete' : 'an enum'}. If the column has that type, add stringtype=unspecified to connection.url.`
       this.#context.report('doubtful', 'connection.url', message)
     }
   }

@@ -10,9 +10,9 @@ import {
   CONNECTION_SETTINGS,
   connectionProblems,
   CREDENTIALS_PROVIDER,
-  ORIGINAL,
+  JAVA_DEFINITION,
 } from '../connection-settings.ts'
-import { OriginalSettings } from '../setting-differences.ts'
+import { SettingDifferences } from '../setting-differences.ts'
 
 const SETTINGS = {
   ...CONNECTION_SETTINGS,
@@ -128,10 +128,10 @@ const SETTINGS = {
 
 export type SinkValues = ValuesOf<typeof SETTINGS>
 
-const originalSettings = new OriginalSettings('sink')
+const differences = new SettingDifferences('sink')
 
 export const sinkSettings = new ConnectorSettings({
-  ...ORIGINAL,
+  ...JAVA_DEFINITION,
   settings: SETTINGS,
   families: ['connection.*'],
   ineffective: [{ names: 'mssql.use.merge.holdlock', reason: 'It applies only to SQL Server.' }],
@@ -139,12 +139,12 @@ export const sinkSettings = new ConnectorSettings({
   check: (values, properties, mode) => [
     ...connectionProblems(values, properties),
     ...keyProblems(values, mode),
-    ...originalSettings.problems(values, properties, mode),
+    ...differences.problems(values, properties, mode),
   ],
-  rejectedByOriginal: (values, properties) => originalSettings.rejected(values, properties),
+  rejectedByJava: (values, properties) => differences.rejected(values, properties),
   warn: (values, properties) => [
     ...complexTypeWarnings(values),
-    ...originalSettings.warnings(values, properties),
+    ...differences.warnings(values, properties),
   ],
 })
 
@@ -162,7 +162,7 @@ function keyProblems(values: SinkValues, mode: PluginMode): readonly SettingProb
     const message = `insert.mode=${insertMode} requires a pk.mode other than none.`
     const differs = mode.strict === true && insertMode === 'update'
     const difference = strictModeProblem(
-      `${message} The original overwrites every row of the table.`,
+      `${message} Confluent's JDBC sink overwrites every row of the table.`,
     )
     problems.push({ name: 'insert.mode', message: differs ? difference : message })
   }

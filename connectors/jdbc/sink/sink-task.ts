@@ -1,7 +1,7 @@
 import {
   ConnectError,
   DataError,
-  followsOriginal,
+  followsJava,
   RetriableConnectError,
   strictModeProblem,
   warnOnce,
@@ -19,17 +19,18 @@ import { rewriteDifferenceOf } from '../dialects/merged-rows.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import {
   isRecordError,
-  isReportedByOriginal,
-  originalToleranceOf,
+  isReportedByJava,
+  JAVA_SINK,
+  javaToleranceOf,
   RejectedRowError,
 } from './write-errors.ts'
-import { batchesOf, inOriginalOrder, type RowWrite } from './write-order.ts'
+import { batchesOf, inJavaOrder, type RowWrite } from './write-order.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
 const ORDER_DIFFERENCE =
-  'The original writes the tables of a batch in an order of its own, which can violate a foreign key, and so does strict mode. Otherwise the records keep their order. batch.size=1 keeps it in the original too'
+  "Confluent's JDBC sink writes the tables of a batch in an order of its own, which can violate a foreign key, and so does strict mode. Otherwise the records keep their order. With batch.size=1, they keep it in Confluent's JDBC sink too"
 const REPORTING_DIFFERENCE =
-  'This error fails the task here, but the original reports the affected records to the dead letter queue or the error log, and continues as long as it can connect'
+  "This error fails the task here, but Confluent's JDBC sink reports the affected records to the dead letter queue or the error log, and continues as long as it can connect"
 
 type Rejection = readonly [record: SinkRecord, error: Error]
 
@@ -50,7 +51,7 @@ export class JdbcSinkTask implements SinkTask {
     this.#context = context
     this.#database = new Database(this.#values, properties)
     this.#planner = new WritePlanner(this.#values, this.#database, context)
-    this.#badRecords = new BadRecords(properties, context, 'reports')
+    this.#badRecords = new BadRecords(properties, context, JAVA_SINK)
     for (const warning of this.#database.target.warnings) warnOnce(context, warning)
     this.#closed.signal.addEventListener('abort', () => this.#database.close())
     this.#database.closeSoonAfter(context.signal)
@@ -144,7 +145,7 @@ export class JdbcSinkTask implements SinkTask {
         return
       }
 
-      // The original tries each record alone, which matters for deferred constraints.
+      // Confluent's sink tries each record alone, which matters for deferred constraints.
       const size = this.#context.strict === true ? 1 : Math.ceil(writes.length / 2)
       for (let start = 0; start < writes.length; start += size) {
         const part = writes.slice(start, start + size)
@@ -176,18 +177,18 @@ export class JdbcSinkTask implements SinkTask {
     const hasForeignKey = writes.some(({ plan }) => plan.hasForeignKey)
     if (!isStrict && !hasForeignKey) return writes
 
-    const original = inOriginalOrder(writes, this.#values['batch.size'], this.#database.target)
-    if (hasForeignKey && original.some((write, index) => write !== writes[index])) {
+    const javaOrder = inJavaOrder(writes, this.#values['batch.size'], this.#database.target)
+    if (hasForeignKey && javaOrder.some((write, index) => write !== writes[index])) {
       warnOnce(this.#context, ORDER_DIFFERENCE)
     }
-    return isStrict ? original : writes
+    return isStrict ? javaOrder : writes
   }
 
   async #send(writes: readonly RowWrite[], session: Session): Promise<void> {
     for (const { statement, rows } of batchesOf(this.#order(writes), this.#values['batch.size'])) {
       this.#table = `the table ${statement.table}`
       const difference = rewriteDifferenceOf(statement, rows, this.#database.target)
-      if (difference !== null && followsOriginal(this.#context, difference)) {
+      if (difference !== null && followsJava(this.#context, difference)) {
         throw new RejectedRowError(strictModeProblem(difference))
       }
 
@@ -224,7 +225,7 @@ export class JdbcSinkTask implements SinkTask {
       `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${reason}`,
     )
     if (!this.#badRecords.areTolerated) throw error
-    this.#badRecords.compareWithOriginal(error, originalToleranceOf(cause))
+    this.#badRecords.compareWithJava(error, javaToleranceOf(cause))
     return [record, error]
   }
 
@@ -239,7 +240,7 @@ export class JdbcSinkTask implements SinkTask {
     const kind = isTransient ? 'transient' : 'other'
     const isPermanent = isOwn && !isTransient
     if (!this.#isStopping && (isPermanent || this.#retries[kind] >= this.#values['max.retries'])) {
-      if (!isReportedByOriginal(error, this.#badRecords)) {
+      if (!isReportedByJava(error, this.#badRecords)) {
         return isPermanent ? error : new ConnectError(message)
       }
       return new ConnectError(`${message.replace(/\.$/, '')}. ${REPORTING_DIFFERENCE}`)

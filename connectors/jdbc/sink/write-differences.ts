@@ -1,7 +1,7 @@
 // Finds the writes that succeed here and that the database would reject from Confluent's sink.
 import {
   DECIMAL_NAME,
-  followsOriginal,
+  followsJava,
   isList,
   rejectDifference,
   strictModeProblem,
@@ -28,7 +28,7 @@ const PARAMETER_TYPES: Partial<Record<ValueType, string>> = {
   BYTES: 'bytea',
   DECIMAL: 'numeric',
 }
-/** The original casts a parameter that it assigns to a column of these types. */
+/** Confluent's sink casts a parameter that it assigns to a column of these types. */
 const CAST_TYPES = new Set(['json', 'jsonb', 'uuid'])
 /** A type mismatch in an assignment, a missing operator and a missing cast. */
 const MISMATCH_STATES = ['42804', '42883', '42846']
@@ -49,9 +49,9 @@ const EXACT_COLUMNS: Partial<Record<ValueType, RegExp>> = {
 export interface Binding {
   /** The casts after the parameter. Without any, PostgreSQL parses it as the column's type. */
   readonly casts: string
-  /** Why the original could not write a value to the column, if it could not. */
+  /** Why Confluent's sink could not write a value to the column, if it could not. */
   readonly difference: string | null
-  /** The original does not send such a record to the dead letter queue. */
+  /** Confluent's sink does not send such a record to the dead letter queue. */
   readonly failsTask?: boolean
 }
 
@@ -66,11 +66,11 @@ export interface TypedColumn {
   readonly isArray: boolean
   /** Whether the statement compares the column instead of assigning it. */
   readonly isCompared: boolean
-  /** The original finds a column's type only if the field has exactly the column's name. */
+  /** Confluent's sink finds a column's type only if the field has exactly the column's name. */
   readonly hasFieldName: boolean
 }
 
-export class OriginalWrites {
+export class WriteDifferences {
   readonly #database: Database
   readonly #context: PluginContext
 
@@ -81,7 +81,7 @@ export class OriginalWrites {
 
   /** Throws `RejectedRowError` in strict mode, and otherwise warns once. */
   reject(difference: string): void {
-    if (!followsOriginal(this.#context, difference)) return
+    if (!followsJava(this.#context, difference)) return
     throw new RejectedRowError(strictModeProblem(difference))
   }
 
@@ -89,7 +89,7 @@ export class OriginalWrites {
     const { target } = this.#database
     if (target.kind !== 'postgres' || !target.isReadOnly) return
     this.reject(
-      'The connection parameter readOnly is ignored here, but the original cannot write with it',
+      "The connection parameter readOnly is ignored here, but Confluent's JDBC sink cannot write with it",
     )
   }
 
@@ -102,7 +102,7 @@ export class OriginalWrites {
       target.hasBinaryResults &&
       EXACT_COLUMNS[type]?.test(typeName) === false
     ) {
-      const difference = `The ${typeName} column ${name} of ${table} gets a ${type} field as a literal here. With useServerPrepStmts or useCursorFetch the original sends it in binary, which MySQL rounds differently`
+      const difference = `The ${typeName} column ${name} of ${table} gets a ${type} field as a literal here. With useServerPrepStmts or useCursorFetch, Confluent's JDBC sink sends it in binary, which MySQL rounds differently`
       return { ...UNTYPED, difference, failsTask: true }
     }
 
@@ -126,29 +126,33 @@ export class OriginalWrites {
     return {
       // As text, the bytes are rejected, and a null is still accepted.
       casts: isMisread ? `::bytea::text::${this.#database.dialect.quote(typeName)}` : '',
-      difference: `The ${typeName} column ${name} of ${table} ${isCompared ? 'is compared with' : 'gets'} a ${type} ${isArray ? 'array' : 'field'}. The original sends it as ${parameter}, which PostgreSQL rejects${advice}`,
+      difference: `The ${typeName} column ${name} of ${table} ${isCompared ? 'is compared with' : 'gets'} a ${type} ${isArray ? 'array' : 'field'}. Confluent's JDBC sink sends it as ${parameter}, which PostgreSQL rejects${advice}`,
     }
   }
 
-  /** The original neither escapes the quotes in a name nor expects the database to truncate it. */
+  /** Confluent's sink neither escapes the quotes in a name nor expects the database to truncate it. */
   checkNames(names: readonly string[]): void {
     const { dialect, target } = this.#database
     for (const name of names) {
       if (target.kind === 'mysql' && name.endsWith('\\')) {
-        this.reject(`The original's driver reads the end of the name ${name} as an escaped quote`)
+        this.reject(
+          `The driver of Confluent's JDBC sink reads the end of the name ${name} as an escaped quote`,
+        )
       }
       if (dialect.quote(name).length > name.length + 2) {
-        this.reject(`The quote in the name ${name} is escaped here, but not by the original`)
+        this.reject(
+          `The quote in the name ${name} is escaped here, but not by Confluent's JDBC sink`,
+        )
       }
       if (dialect.storedName(name, true) !== name) {
         this.reject(
-          `The database truncates the name ${name}. The shorter name is used here, but the original does not find it`,
+          `The database truncates the name ${name}. The shorter name is used here, but Confluent's JDBC sink does not find it`,
         )
       }
     }
   }
 
-  /** Kafkette reads both kinds of quotes in a table's name, and the original only the database's. */
+  /** Kafkette reads both kinds of quotes in a table's name, and Confluent's sink only the database's. */
   checkQuotes(tableName: string): void {
     const { kind } = this.#database.target
     const [own, other] = kind === 'mysql' ? ['`', '"'] : ['"', '`']
@@ -156,22 +160,22 @@ export class OriginalWrites {
 
     rejectDifference(
       this.#context,
-      `The quotes in the table name ${tableName} are removed here, but the original keeps them as part of the name. Quote it with ${own} instead`,
+      `The quotes in the table name ${tableName} are removed here, but Confluent's JDBC sink keeps them as part of the name. Quote it with ${own} instead`,
     )
   }
 
-  /** With `quote.sql.identifiers=never`, the original writes names into its SQL as they are. */
+  /** With `quote.sql.identifiers=never`, Confluent's sink writes names into its SQL as they are. */
   async checkUnquoted(names: readonly string[]): Promise<void> {
     const plainName = this.#database.target.kind === 'mysql' ? PLAIN_MYSQL_NAME : PLAIN_NAME
     for (const name of names) {
       if (plainName.test(name) && !(await this.#database.isReserved(name))) continue
       this.reject(
-        `The name "${name}" is quoted here. With quote.sql.identifiers=never the original does not quote it, which is a syntax error`,
+        `The name "${name}" is quoted here. With quote.sql.identifiers=never Confluent's JDBC sink does not quote it, which is a syntax error`,
       )
     }
   }
 
-  /** The original looks for a table with its name as a LIKE pattern. */
+  /** Confluent's sink looks for a table with its name as a LIKE pattern. */
   async checkNewTable(table: TableId, session: Session): Promise<void> {
     if (!/[_%]/.test(table.name)) return
 
@@ -182,7 +186,7 @@ export class OriginalWrites {
     )
     if (similar === undefined) return
     this.reject(
-      `The table ${table.name} is created here, but the original mistakes ${similar.name} for it; create the table first`,
+      `The table ${table.name} is created here, but Confluent's JDBC sink mistakes ${similar.name} for it; create the table first`,
     )
   }
 
@@ -193,7 +197,7 @@ export class OriginalWrites {
     if (target.kind === 'mysql' && type === 'STRING') {
       if (isKey || (schema.defaultValue !== null && !target.isMariadb)) {
         this.reject(
-          `The original creates a TEXT column for the string field ${name}, which MySQL rejects ${isKey ? 'as a key' : 'with a default'}; create the table first`,
+          `Confluent's JDBC sink creates a TEXT column for the string field ${name}, which MySQL rejects ${isKey ? 'as a key' : 'with a default'}; create the table first`,
         )
       }
     }
@@ -203,7 +207,7 @@ export class OriginalWrites {
       Number(schema.parameters?.scale) < 0
     ) {
       this.reject(
-        `The original creates a column with the negative scale of the field ${name}, which MySQL rejects; create the table first`,
+        `Confluent's JDBC sink creates a column with the negative scale of the field ${name}, which MySQL rejects; create the table first`,
       )
     }
     if (schema.defaultValue !== null) this.#checkDefault(field, type)
@@ -213,7 +217,7 @@ export class OriginalWrites {
     const problem = this.#defaultProblem(schema, type)
     if (problem !== null) {
       this.reject(
-        `The original cannot create a column with the default of the field ${name}, because it ${problem}; create the column first`,
+        `Confluent's JDBC sink cannot create a column with the default of the field ${name}, because it ${problem}; create the column first`,
       )
       return
     }
@@ -222,7 +226,7 @@ export class OriginalWrites {
     if (typeof schema.defaultValue === 'string' && escapes.test(schema.defaultValue)) {
       rejectDifference(
         this.#context,
-        `The default of the field ${name} is kept here, but the original does not escape it, so its column gets another default`,
+        `The default of the field ${name} is kept here, but Confluent's JDBC sink does not escape it, so its column gets another default`,
       )
     }
   }

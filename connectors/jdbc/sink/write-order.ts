@@ -32,10 +32,10 @@ export function batchesOf(writes: readonly RowWrite[], batchSize: number): reado
 }
 
 /**
- * The original has a buffer for each table. It flushes one that is full or cannot take the next
+ * Confluent's sink has a buffer for each table. It flushes one that is full or cannot take the next
  * record, and finally all of them in the order of a HashMap.
  */
-export function inOriginalOrder(
+export function inJavaOrder(
   writes: readonly RowWrite[],
   batchSize: number,
   target: JdbcTarget,

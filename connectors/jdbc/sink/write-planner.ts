@@ -1,7 +1,7 @@
 import {
   ConnectError,
   DataError,
-  followsOriginal,
+  followsJava,
   rejectDifference,
   sameSchema,
   strictModeProblem,
@@ -26,14 +26,14 @@ import {
   storedNameOf,
 } from '../table-names.ts'
 import { FieldEncoders, type FieldEncoder } from './field-encoders.ts'
-import { OriginalWrites, UNTYPED, type Binding } from './write-differences.ts'
+import { WriteDifferences, UNTYPED, type Binding } from './write-differences.ts'
 import { fieldsOf, inTableOrder, type RecordField } from './record-fields.ts'
 import type { SinkValues } from './sink-settings.ts'
 import { RejectedRowError, UnusableTableError } from './write-errors.ts'
 
 const MAX_TOPICS = 1000
 const MAX_PLANS_PER_TOPIC = 16
-/** The original truncates a table's name to this many characters, but PostgreSQL counts bytes. */
+/** Confluent's sink truncates a table's name to this many characters, but PostgreSQL counts bytes. */
 const MAX_TABLE_CHARS = 63
 const PRIMITIVE_ELEMENTS = /^(?:INT|FLOAT|BOOLEAN|STRING)/
 
@@ -64,13 +64,13 @@ export class WritePlanner {
   readonly #database: Database
   readonly #encoders: FieldEncoders
   readonly #context: PluginContext
-  readonly #original: OriginalWrites
+  readonly #differences: WriteDifferences
   readonly #usesKey: boolean
   readonly #plans = new Map<string, CachedPlan[]>()
 
   constructor(values: SinkValues, database: Database, context: PluginContext) {
     this.#context = context
-    this.#original = new OriginalWrites(database, context)
+    this.#differences = new WriteDifferences(database, context)
     this.#values = values
     this.#database = database
     this.#encoders = new FieldEncoders(values, database, context)
@@ -106,10 +106,10 @@ export class WritePlanner {
     const table = this.#tableOf(record.topic, session)
     const names = fields.map(({ name }) => name)
     if (this.#values['quote.sql.identifiers'].toLowerCase() === 'never') {
-      await this.#original.checkUnquoted([table.name, ...names])
+      await this.#differences.checkUnquoted([table.name, ...names])
     }
-    this.#original.checkNames(names)
-    this.#original.checkWritable()
+    this.#differences.checkNames(names)
+    this.#differences.checkWritable()
 
     const definition = await this.#prepareTable(table, fields, record, session)
     if (definition === null) return null
@@ -126,17 +126,18 @@ export class WritePlanner {
     const parts = splitTableName(text).toReversed()
     const [name = '', schema, catalog, ...rest] = parts.map((part) => this.#stored(part))
     if (rest.length > 0 || (catalog !== undefined && !this.#database.isOwnCatalog(catalog))) {
-      const original = rest.length > 0 ? ', of which the original uses only the first two' : ''
-      const message = `The table name ${text} has too many parts${original}. Set table.name.format, or rename the topic with RegexRouter.`
+      const detail =
+        rest.length > 0 ? ", of which Confluent's JDBC sink uses only the first two" : ''
+      const message = `The table name ${text} has too many parts${detail}. Set table.name.format, or rename the topic with RegexRouter.`
       if (rest.length === 0) throw new UnusableTableError(message)
       throw new ConnectError(this.#context.strict === true ? strictModeProblem(message) : message)
     }
 
-    this.#original.checkQuotes(text)
-    this.#original.checkNames(parts.map((part) => part.slice(0, MAX_TABLE_CHARS)))
+    this.#differences.checkQuotes(text)
+    this.#differences.checkNames(parts.map((part) => part.slice(0, MAX_TABLE_CHARS)))
     if (this.#database.target.kind === 'mysql' && schema !== undefined && session.schema !== null) {
-      this.#original.reject(
-        `The dot in the table name ${text} selects a database here, but the original adds the database of connection.url as a third part, which MySQL rejects. Set table.name.format to a name without a dot`,
+      this.#differences.reject(
+        `The dot in the table name ${text} selects a database here, but Confluent's JDBC sink adds the database of connection.url as a third part, which MySQL rejects. Set table.name.format to a name without a dot`,
       )
     }
     return { schema: schema ?? session.schema, name }
@@ -150,11 +151,11 @@ export class WritePlanner {
   ): Promise<TableDefinition | null> {
     let definition = await session.describe(table)
     if (definition === null && record.value === null && this.#values['auto.create']) {
-      const difference = `A tombstone for the missing table ${plainNameOf(table)} is skipped here, but the original creates a table that has only the key`
-      if (!followsOriginal(this.#context, difference)) return null
+      const difference = `A tombstone for the missing table ${plainNameOf(table)} is skipped here, but Confluent's JDBC sink creates a table that has only the key`
+      if (!followsJava(this.#context, difference)) return null
     }
     if (definition === null && this.#values['auto.create'])
-      await this.#original.checkNewTable(table, session)
+      await this.#differences.checkNewTable(table, session)
 
     for (let attempt = 1; ; attempt++) {
       const before = definition
@@ -199,7 +200,7 @@ export class WritePlanner {
   ): readonly string[] {
     const { dialect, target } = this.#database
     const tableName = plainNameOf(table)
-    // After its CREATE TABLE has failed, the original uses whatever MySQL has under that name.
+    // After its CREATE TABLE has failed, Confluent's sink uses whatever MySQL has under that name.
     const allowsAnyType = target.kind === 'mysql' && this.#values['auto.create']
     if (
       !allowsAnyType &&
@@ -225,8 +226,8 @@ export class WritePlanner {
     if (required.length > 0)
       reject(required, 'only an optional field or one with a default can be added')
     if (type === 'PARTITIONED TABLE') {
-      this.#original.reject(
-        `Columns are added to the partitioned table ${tableName} here, but the original does not alter such a table`,
+      this.#differences.reject(
+        `Columns are added to the partitioned table ${tableName} here, but Confluent's JDBC sink does not alter such a table`,
       )
     }
     return dialect.addColumnsSql(quotedNameOf(table, dialect), this.#definitionsOf(missing))
@@ -245,7 +246,7 @@ export class WritePlanner {
       (field) => `${this.#quoted(field.name)} ${this.#encoders.definitionOf(field)}`,
     )
     for (const field of fields) {
-      this.#original.checkNewColumn(field, this.#encoders.encoderOf(field).type)
+      this.#differences.checkNewColumn(field, this.#encoders.encoderOf(field).type)
     }
     return definitions
   }
@@ -285,10 +286,10 @@ export class WritePlanner {
       const row: Parameter[] = []
       for (const { read, encode, difference, failsTask } of columns) {
         const value = read(each)
-        // The original sends a null without a type, which suits every column.
+        // Confluent's sink sends a null without a type, which suits every column.
         if (difference !== null && value !== null) {
           if (failsTask === true) rejectDifference(this.#context, difference)
-          else this.#original.reject(difference)
+          else this.#differences.reject(difference)
         }
         row.push(value === null ? null : encode(value))
       }
@@ -305,8 +306,8 @@ export class WritePlanner {
     const wanted = this.#stored(field.name)
     const { name = '', typeName = '' } = findColumn(columns, wanted) ?? {}
     if (name !== wanted && (target.kind === 'postgres' || target.kind === 'oracle')) {
-      this.#original.reject(
-        `The field ${field.name} matches the column ${name} here, but the original's statement fails because their case differs`,
+      this.#differences.reject(
+        `The field ${field.name} matches the column ${name} here, but Confluent's JDBC sink fails because their case differs`,
       )
     }
     const encoder = this.#encoders.encoderOf(field, typeName)
@@ -324,18 +325,18 @@ export class WritePlanner {
     if (problem !== undefined) return UNTYPED
 
     const { hasComplexTypes } = this.#encoders
-    // With complex types, the original casts to these.
+    // With complex types, Confluent's sink casts to these.
     if (hasComplexTypes && (complex === 'hstore' || /^_(?:uuid|jsonb?)$/.test(typeName)))
       return UNTYPED
     if (!hasComplexTypes && schema.type === 'ARRAY' && !PRIMITIVE_ELEMENTS.test(type)) {
-      const difference = `An array of ${type} is written to the column ${name} of ${table} here, but the original writes only arrays of numbers, booleans and strings`
+      const difference = `An array of ${type} is written to the column ${name} of ${table} here, but Confluent's JDBC sink writes only arrays of numbers, booleans and strings`
       return { ...UNTYPED, difference, failsTask: true }
     }
 
-    // PostgreSQL can parse the string, if the original sends it without a type.
+    // PostgreSQL can parse the string, if Confluent's sink sends it without a type.
     const mayBeParsed = unconverted === 'STRING' && this.#database.target.kind === 'postgres'
     if (unconverted !== undefined && !mayBeParsed) {
-      const difference = `A field of the type ${schema.name} is converted for the column ${name} of ${table} here, but the original does not know that type; use the TimestampConverter transform`
+      const difference = `A field of the type ${schema.name} is converted for the column ${name} of ${table} here, but Confluent's JDBC sink does not know that type; use the TimestampConverter transform`
       return { ...UNTYPED, difference }
     }
 
@@ -345,14 +346,14 @@ export class WritePlanner {
       isArray: schema.type === 'ARRAY',
       isCompared,
     }
-    return await this.#original.bindingOf(table, typed)
+    return await this.#differences.bindingOf(table, typed)
   }
 
   #stored(name: string): string {
     try {
       return storedNameOf(name, this.#database.dialect, this.#values['quote.sql.identifiers'])
     } catch (error) {
-      // The original leaves an invalid name for the database to reject.
+      // Confluent's sink leaves an invalid name for the database to reject.
       throw error instanceof DataError ? new RejectedRowError(error.message) : error
     }
   }

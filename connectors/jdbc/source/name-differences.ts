@@ -1,4 +1,4 @@
-// Reports the tables and columns that Kafkette finds and the original does not.
+// Reports the tables and columns that Kafkette finds and Confluent's source does not.
 import { rejectDifference } from '../../../connect/api/index.ts'
 import type { TableId } from '../dialect.ts'
 import { UNKNOWN_DATABASE } from '../preview/offline-connection.ts'
@@ -8,7 +8,7 @@ import type { SourceInput } from './source-input.ts'
 export function compareTableName({ schema, name }: TableId, input: SourceInput): void {
   if (schema !== null) compareName(schema, schema, input)
   compareName(name, name, input)
-  // A keyword needs no quotes after a dot, and the original qualifies a table and its columns.
+  // A keyword needs no quotes after a dot, and Confluent's source qualifies a table and its columns.
   compareKeywords([schema ?? name], input)
 
   const { target } = input.database
@@ -22,18 +22,18 @@ export function compareTableName({ schema, name }: TableId, input: SourceInput):
   ) {
     rejectDifference(
       input.context,
-      'catalog.pattern is ignored here, but the original finds no table unless it is the database of connection.url. Use schema.pattern to select a schema.',
+      "catalog.pattern is ignored here, but Confluent's JDBC source finds no table unless it is the database of connection.url. Use schema.pattern to select a schema.",
     )
   }
   if (target.kind === 'mysql' && !target.isMariadb && catalog !== schema) {
     rejectDifference(
       input.context,
-      "catalog.pattern is a LIKE pattern here, but the original's driver needs the exact name of a database",
+      "catalog.pattern is a LIKE pattern here, but the driver of Confluent's JDBC source needs the exact name of a database",
     )
   }
 }
 
-/** The original puts `written` in its SQL, whereas Kafkette always quotes the `stored` name. */
+/** Confluent's source puts `written` in its SQL, whereas Kafkette always quotes the `stored` name. */
 export function compareName(written: string, stored: string, input: SourceInput): void {
   const { values, database, context } = input
   const isQuoted = values['quote.sql.identifiers'].toLowerCase() === 'always'
@@ -44,8 +44,8 @@ export function compareName(written: string, stored: string, input: SourceInput)
   rejectDifference(
     context,
     isQuoted
-      ? `The offset column ${written} matches ${stored} here, but the original needs the same case, and delivers nothing`
-      : `The name ${stored} is quoted here, but with quote.sql.identifiers=never the original cannot find it`,
+      ? `The offset column ${written} matches ${stored} here, but Confluent's JDBC source needs the same case, and delivers nothing`
+      : `The name ${stored} is quoted here, but with quote.sql.identifiers=never Confluent's JDBC source cannot find it`,
   )
 }
 
@@ -58,6 +58,6 @@ export function compareKeywords(
 
   rejectDifference(
     context,
-    `The name ${keyword} is quoted here, but with quote.sql.identifiers=never it is a keyword in the original's SQL`,
+    `The name ${keyword} is quoted here, but with quote.sql.identifiers=never it is a keyword in the SQL of Confluent's JDBC source`,
   )
 }

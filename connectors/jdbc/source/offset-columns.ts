@@ -9,7 +9,7 @@ import { parseMapping, type SourceValues } from './source-settings.ts'
 /** The columns that select new rows. Bulk mode has none. */
 export interface OffsetColumns {
   readonly incrementing: string | null
-  /** The incrementing column as the settings spell it. The original looks for this field. */
+  /** The incrementing column as the settings spell it. Confluent's source looks for this field. */
   readonly incrementingField: string | null
   readonly timestamps: readonly string[]
 }
@@ -81,7 +81,7 @@ function missingColumn(tableName: string, name: string, { context }: SourceInput
   if (name !== '') return new ConnectError(`The table ${tableName} has no column ${name}`)
 
   const message = `The table ${tableName} has no auto-increment column. Set incrementing.column.name.`
-  const difference = `${message} The task fails here, but the original stays RUNNING and delivers nothing.`
+  const difference = `${message} The task fails here, but Confluent's JDBC source stays RUNNING and delivers nothing.`
   return new ConnectError(context.strict === true ? strictModeProblem(difference) : message)
 }
 

@@ -193,12 +193,12 @@ export class PolledQuery {
     ) {
       rejectDifference(
         this.#options.context,
-        `The column ${name} is not a timestamp, which fails the task here. With timestamp.granularity=${granularity}, the original compares it with timestamps anyway.`,
+        `The column ${name} is not a timestamp, which fails the task here. With timestamp.granularity=${granularity}, Confluent's JDBC source compares it with timestamps anyway.`,
       )
     }
 
     const message = `The column ${name} must have ${expected} type to track offsets, but its type is ${column.type ?? 'not supported'}`
-    const difference = `${message}. The task fails at once here, but the original stays RUNNING until its query returns a row.`
+    const difference = `${message}. The task fails at once here, but Confluent's JDBC source stays RUNNING until its query returns a row.`
     throw new ConnectError(
       this.#options.context.strict === true ? strictModeProblem(difference) : message,
     )
@@ -209,13 +209,13 @@ export class PolledQuery {
     if (columns.incrementingField !== name) {
       rejectDifference(
         context,
-        `The incrementing column ${columns.incrementingField} matches ${name} here, but the original needs the same case`,
+        `The incrementing column ${columns.incrementingField} matches ${name} here, but Confluent's JDBC source needs the same case`,
       )
     }
     if (scale !== 0) {
       rejectDifference(
         context,
-        `The incrementing column ${name} is not declared with scale 0, which the original fails on`,
+        `The incrementing column ${name} is not declared with scale 0, which Confluent's JDBC source fails on`,
       )
     }
   }

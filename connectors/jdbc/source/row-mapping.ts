@@ -47,7 +47,7 @@ interface MappingOptions extends Omit<SourceInput, 'table'> {
 }
 
 interface ColumnOptions extends MappingOptions {
-  /** Reports a difference from the original. The text continues "The column NAME". */
+  /** Reports a difference from Confluent's source. The text continues "The column NAME". */
   readonly differs: (text: string) => void
 }
 
@@ -78,7 +78,7 @@ export class RowMapping {
     if (new Set(fields.map((field) => field.name)).size < fields.length) {
       rejectDifference(
         options.context,
-        `Two columns of ${options.description} have the same name, which fails the task here. The original fails too, unless they come from the same table. Give one an alias.`,
+        `Two columns of ${options.description} have the same name, which fails the task here. Confluent's JDBC source fails too, unless they come from the same table. Give one an alias.`,
       )
     }
     this.schema = new Schema('STRUCT', { name, fields })
@@ -163,16 +163,16 @@ function numericDifferenceOf(
 
   if (database.target.kind === 'postgres') {
     if (scale !== UNSET_SCALE)
-      return `has scale ${scale}, which the original's driver reads as ${scale + 2048}`
+      return `has scale ${scale}, which the driver of Confluent's JDBC source reads as ${scale + 2048}`
     if (mapping === 'none') return null
     // pgJDBC reports precision 0 and scale 0.
-    return `has no declared precision and is a Decimal here. With numeric.mapping=${mapping} the original reads it as INT8, which drops a fraction and fails above 127. Cast it to numeric(PRECISION, SCALE).`
+    return `has no declared precision and is a Decimal here. With numeric.mapping=${mapping} Confluent's JDBC source reads it as INT8, which drops a fraction and fails above 127. Cast it to numeric(PRECISION, SCALE).`
   }
 
   if (scale === UNSET_SCALE) return null
-  const original = numericTypeOf({ ...column, scale: 0 }, values)
-  if (mapping === 'precision_only' || original === numericTypeOf(column, values)) return null
-  return `has a negative scale, which the original ignores, so it reads the column as ${original}`
+  const javaType = numericTypeOf({ ...column, scale: 0 }, values)
+  if (mapping === 'precision_only' || javaType === numericTypeOf(column, values)) return null
+  return `has a negative scale, which Confluent's JDBC source ignores, so it reads the column as ${javaType}`
 }
 
 function numericTypeOf(
@@ -231,7 +231,7 @@ function converterOf(
           if (epochMs >= 0 && epochMs <= DAY_MS) return new Instant(epochMs)
 
           options.differs(
-            "has a time that falls on another day in UTC. It wraps around here, but converters reject the original's value. Check db.timezone, or cast the column to text.",
+            "has a time that falls on another day in UTC. It wraps around here, but converters reject the value that Confluent's JDBC source reads. Check db.timezone, or cast the column to text.",
           )
           return new Instant(splitDays(epochMs)[1])
         },
@@ -284,11 +284,13 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Colum
   const isProleptic = values['date.calendar.system'].toUpperCase() !== 'LEGACY'
   const read = (cell: Cell): Timestamp => {
     if (INFINITIES.has(cell))
-      differs(`has an infinite timestamp, for which the original delivers a finite ${granularity}`)
+      differs(
+        `has an infinite timestamp, for which Confluent's JDBC source delivers a finite ${granularity}`,
+      )
     const timestamp = dialect.readTimestamp(cell, calendar)
     if (isProleptic && timestamp.nanos % 1_000_000 !== 0) {
       differs(
-        'has microseconds, which the original drops with date.calendar.system=PROLEPTIC_GREGORIAN',
+        "has microseconds, which Confluent's JDBC source drops with date.calendar.system=PROLEPTIC_GREGORIAN",
       )
     }
     return timestamp
@@ -297,14 +299,14 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Colum
     const timestamp = read(cell)
     if (timestamp.epochMs % 1000 < 0) {
       differs(
-        'has a timestamp with a fraction before 1970, which the original reads one second late',
+        "has a timestamp with a fraction before 1970, which Confluent's JDBC source reads one second late",
       )
     }
     return isMicros ? epochMicrosOf(timestamp) : epochNanosOf(timestamp)
   }
   const overflow = (cell: Cell): never => {
     differs(
-      `has a timestamp outside the range of ${granularity}, for which the original delivers a wrong number`,
+      `has a timestamp outside the range of ${granularity}, for which Confluent's JDBC source delivers a wrong number`,
     )
     return reject(cell, granularity)
   }
@@ -313,7 +315,7 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Colum
   }
   if (!granularity.includes('iso')) return [new Schema('STRING'), (cell) => String(count(cell))]
 
-  // The original parses with java.util.Calendar, but formats with java.time.
+  // Confluent's source parses with java.util.Calendar, but formats with java.time.
   const modern = calendarOf({ ...values, 'date.calendar.system': 'PROLEPTIC_GREGORIAN' })
   const format = (local: LocalTime): string =>
     `${dateTextOf(local)}T${isMicros ? local.time.slice(0, -3) : local.time}`
@@ -322,7 +324,7 @@ function timestampConverter({ values, database, differs }: ColumnOptions): Colum
     const text = format(calendar.localTimeOf(timestamp))
     if (timestamp.epochMs < 0 && text !== format(modern.localTimeOf(timestamp))) {
       differs(
-        'has a timestamp before 1900, whose text the original shifts to another calendar or offset',
+        "has a timestamp before 1900, whose text Confluent's JDBC source shifts to another calendar or offset",
       )
     }
     return text

@@ -125,7 +125,7 @@ export class SampleSession {
     name: string,
     role: string,
     complete: (given?: Filled<ColumnMapping>) => Filled<ColumnMapping>,
-    doubt?: string,
+    warning?: string,
   ): string {
     const found = findColumn(this.#columns, name)
     const index = found === undefined ? this.#columns.length : this.#columns.indexOf(found)
@@ -139,7 +139,7 @@ export class SampleSession {
     if (given === undefined || given.cell === null) {
       const lack = `the sample has no value for the ${role} column that mode=${this.#mode} needs`
       this.#report?.(`${fact}, with the value ${String(column.cell)}`, lack)
-    } else this.#report?.(fact, doubt)
+    } else this.#report?.(fact, warning)
     return stored
   }
 

@@ -1,4 +1,4 @@
-// The original joins the query, its own criteria and the suffix with spaces, and prepares the result
+// Confluent's source joins the query, its own criteria and the suffix with spaces, and prepares the result
 // with a JDBC driver. Kafkette sends plain SQL, so it handles the driver's syntax here.
 import { rejectDifference, type PluginContext } from '../../../connect/api/index.ts'
 import { isCode, tokenize, type DatabaseKind, type SqlToken } from './sql-tokens.ts'
@@ -6,7 +6,7 @@ import { isCode, tokenize, type DatabaseKind, type SqlToken } from './sql-tokens
 /** The clauses that select new rows. They are empty in bulk mode. */
 export interface Criteria {
   readonly sql: string
-  /** The literals in `sql`, which the original passes as parameters in this order. */
+  /** The literals in `sql`, which Confluent's source passes as parameters in this order. */
   readonly bounds: readonly string[]
 }
 
@@ -21,7 +21,7 @@ export class SelectStatement {
     this.#database = database
   }
 
-  /** Throws `ConnectError` in strict mode if the original would run another statement. */
+  /** Throws `ConnectError` in strict mode if Confluent's source would run another statement. */
   toSql(criteria: Criteria, context: PluginContext): string {
     const endsInComment = this.#query.at(-1)?.kind === 'lineComment'
     const parameters = this.#query.filter(({ text }) => text === '?').length
@@ -37,20 +37,20 @@ export class SelectStatement {
       if (terminator !== null) {
         rejectDifference(
           context,
-          `The semicolon at the end of the query is removed here, but the original appends ${appended} after it and delivers nothing. Remove the semicolon.`,
+          `The semicolon at the end of the query is removed here, but Confluent's JDBC source appends ${appended} after it and delivers nothing. Remove the semicolon.`,
         )
       }
       if (endsInComment) {
         rejectDifference(
           context,
-          `The query ends with a comment. The connector appends ${appended} on a new line here, but the original appends it to the comment. Remove the comment.`,
+          `The query ends with a comment. The connector appends ${appended} on a new line here, but Confluent's JDBC source appends it to the comment. Remove the comment.`,
         )
       }
     }
     if (this.#query.some((token) => token.text === ';' && token !== last)) {
       rejectDifference(
         context,
-        'The query has several statements, which the original cannot read. Use one SELECT.',
+        "The query has several statements, which Confluent's JDBC source cannot read. Use one SELECT.",
       )
     }
     this.#compareDriverSyntax(context)
@@ -64,13 +64,13 @@ export class SelectStatement {
     if (this.#database === 'mysql' && texts.has('?')) {
       rejectDifference(
         context,
-        'A ? in the query gets no value. The task fails here, but the original stays RUNNING and delivers nothing.',
+        "A ? in the query gets no value. The task fails here, but Confluent's JDBC source stays RUNNING and delivers nothing.",
       )
     }
     if (this.#database === 'mysql' && texts.has('{')) {
       rejectDifference(
         context,
-        "MySQL evaluates JDBC escapes such as {d '2020-01-01'} here, but the original's driver translates them, which can give another type. Use MySQL's own syntax.",
+        "MySQL evaluates JDBC escapes such as {d '2020-01-01'} here, but the driver of Confluent's JDBC source translates them, which can give another type. Use MySQL's own syntax.",
       )
     }
     if (this.#database !== 'postgres') return
@@ -78,13 +78,13 @@ export class SelectStatement {
     if (texts.has('?')) {
       rejectDifference(
         context,
-        "A ? in the query is an operator here, but the original's driver reads it as a parameter. Write the operator as ??.",
+        "A ? in the query is an operator here, but the driver of Confluent's JDBC source reads it as a parameter. Write the operator as ??.",
       )
     }
     if (texts.has('{')) {
       rejectDifference(
         context,
-        "JDBC escapes such as {fn now()} are not supported here, but the original's driver translates them. Use PostgreSQL's own syntax.",
+        "JDBC escapes such as {fn now()} are not supported here, but the driver of Confluent's JDBC source translates them. Use PostgreSQL's own syntax.",
       )
     }
   }

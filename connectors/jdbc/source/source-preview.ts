@@ -37,7 +37,7 @@ class JdbcSourcePreview implements SourcePreview {
   readonly needsServer: readonly string[]
   readonly #values: SourceValues
   readonly #database: Database
-  /** The dialect is a stand-in, so the form of its table names is unknown. */
+  /** The dialect is a stub, so the form of its table names is unknown. */
   readonly #isGuessed: boolean
   readonly #context: PreviewContext
   /** Null for a query. */

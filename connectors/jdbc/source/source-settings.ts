@@ -13,9 +13,9 @@ import {
   complexTypeWarnings,
   connectionProblems,
   CREDENTIALS_PROVIDER,
-  ORIGINAL,
+  JAVA_DEFINITION,
 } from '../connection-settings.ts'
-import { OriginalSettings } from '../setting-differences.ts'
+import { SettingDifferences } from '../setting-differences.ts'
 
 const MODES = ['bulk', 'incrementing', 'timestamp', 'timestamp+incrementing']
 const NAME_FILTERS = ['table.whitelist', 'table.blacklist'] as const
@@ -208,11 +208,11 @@ const SETTINGS = {
 
 export type SourceValues = ValuesOf<typeof SETTINGS>
 
-const originalSettings = new OriginalSettings('source')
+const differences = new SettingDifferences('source')
 
 export const sourceSettings = new ConnectorSettings({
-  ...ORIGINAL,
-  removed: { ...ORIGINAL.removed, 'hstore.handling.mode': null },
+  ...JAVA_DEFINITION,
+  removed: { ...JAVA_DEFINITION.removed, 'hstore.handling.mode': null },
   settings: SETTINGS,
   families: ['connection.*'],
   ineffective: [
@@ -226,18 +226,18 @@ export const sourceSettings = new ConnectorSettings({
   check: (values, properties, mode) => [
     ...connectionProblems(values, properties),
     ...combinationProblems(values, mode),
-    ...originalSettings.problems(values, properties, mode),
+    ...differences.problems(values, properties, mode),
   ],
-  rejectedByOriginal: (values, properties) => [
+  rejectedByJava: (values, properties) => [
     ...(queryOf(values) === '' ? tableSelectionProblems(values) : queryProblems(values)),
-    ...originalSettings.rejected(values, properties),
+    ...differences.rejected(values, properties),
   ],
   warn: (values, properties) => [
     ...(values['hstore.handling.mode'].toLowerCase() !== 'none' &&
     !values['sql.complex.types.enable']
       ? ['hstore.handling.mode has no effect without sql.complex.types.enable=true']
       : complexTypeWarnings(values)),
-    ...originalSettings.warnings(values, properties),
+    ...differences.warnings(values, properties),
   ],
 })
 
@@ -279,7 +279,7 @@ function queryProblems(values: SourceValues): readonly SettingProblem[] {
   return /^\s*(?:SELECT\b|\$\{)/i.test(values[name]) ? [] : [{ name, message }]
 }
 
-/** The original has an older and a newer group of settings, and needs exactly one of them. */
+/** Confluent's source has an older and a newer group of settings, and needs exactly one of them. */
 function tableSelectionProblems(values: SourceValues): readonly SettingProblem[] {
   const isSet = (name: keyof SourceValues): boolean => String(values[name]) !== ''
   const older = (
@@ -327,7 +327,9 @@ function combinationProblems(values: SourceValues, mode: PluginMode): SettingPro
     if (isRequired && !isSet(name)) {
       const message = `${name} is required with mode=${values.mode}.`
       const isUnchecked = kind === 'timestamp' && (hasQuery || !values['validate.non.null'])
-      const difference = strictModeProblem(`${message} The original runs, but ignores timestamps.`)
+      const difference = strictModeProblem(
+        `${message} Confluent's JDBC source runs, but ignores timestamps.`,
+      )
       problems.push({ name, message: isUnchecked && mode.strict === true ? difference : message })
     }
 

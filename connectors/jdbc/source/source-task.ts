@@ -122,26 +122,29 @@ export class JdbcSourceTask implements SourceTask {
     if (couldNotConnect) {
       rejectDifference(
         this.#context,
-        'The task keeps reconnecting here, but the original fails after connection.attempts',
+        "The task keeps reconnecting here, but Confluent's JDBC source fails after connection.attempts",
       )
     }
     this.#context.warn(`${message}. Retrying.`)
     this.#requeue(failed, Math.max(this.#values['poll.interval.ms'], MIN_RETRY_MS))
   }
 
-  /** The original retries every SQL error that its driver does not mark as permanent. */
+  /** Confluent's source retries every SQL error that its driver does not mark as permanent. */
   #compareRetries(message: string, error: unknown, isRetriable: boolean): void {
     const state = isError(error) && 'sqlState' in error ? String(error.sqlState) : ''
     const isPermanent = PERMANENT_MYSQL_STATES.test(state)
     if (isRetriable && isPermanent) {
-      rejectDifference(this.#context, `${message}. The task retries here, but the original fails.`)
+      rejectDifference(
+        this.#context,
+        `${message}. The task retries here, but Confluent's JDBC source fails.`,
+      )
     }
 
     const retriesForever = !isPermanent && this.#values['query.retry.attempts'] <= 0
     if (!isRetriable && retriesForever && this.#context.strict === true) {
       rejectDifference(
         this.#context,
-        `${message}. The task fails here. Unless its validation rejects the query, the original stays RUNNING and repeats the error.`,
+        `${message}. The task fails here. Unless its validation rejects the query, Confluent's JDBC source stays RUNNING and repeats the error.`,
       )
     }
   }

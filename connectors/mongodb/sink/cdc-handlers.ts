@@ -65,7 +65,7 @@ function operatorsOf(description: BsonDocument, services: CdcServices): BsonDocu
   if (description.has('disambiguatedPaths')) documentIn(description, 'disambiguatedPaths')
   if (truncated !== undefined && truncated.length > 0) {
     services.warnOnce(
-      'As in the original, truncatedArrays is not applied. Set change.stream.full.document=updateLookup in the source',
+      'As in the MongoDB Kafka connector, truncatedArrays is not applied. Set change.stream.full.document=updateLookup in the source',
     )
   }
   const operators = documentOf('$set', documentIn(description, 'updatedFields'))

@@ -31,7 +31,7 @@ import { BSON_TYPE, RawValue } from '../../databases/bson/raw-bson.ts'
 import type { RecordPart } from './topic-settings.ts'
 
 const STRUCT_IN_MAP =
-  'A key or value that is a map may contain structs here. The original cannot convert them.'
+  'A key or value that is a map may contain structs here. The MongoDB Kafka connector cannot convert them.'
 
 /** A part is converted on first use, so a key that nothing reads need not be a document. */
 export class RecordDocuments {
@@ -102,7 +102,7 @@ function toBson(schema: Schema | null, value: Value, isInStruct: boolean): BsonV
   if (!names.every((name) => typeof name === 'string'))
     throw new DataError('The keys of a map must be strings')
 
-  // As in the original, the default replaces a null in a struct's map, but not in its array.
+  // As in MongoDB's connector, the default replaces a null in a struct's map, but not in its array.
   const fallback = (isInStruct ? schema?.valueSchema.defaultValue : null) ?? null
   // Java's converters return a HashMap. Its order matters, because MongoDB compares IDs by it.
   return new Map(

@@ -1,4 +1,4 @@
-// The original's extension classes that have an equivalent here.
+// MongoDB's connector's extension classes that have an equivalent here.
 import { implementedClass, PACKAGE } from '../shared-settings.ts'
 
 const CLASSES = {

@@ -97,7 +97,7 @@ class TopicPreview {
     const { database, collection, model } = write
     const parts = this.#guard(() => encodeModel(model), this.#context.strict === true)
     this.#guard(() => checkServerLimits(write, this.#values['timeseries.timefield']))
-    this.#reportDoubts(record, model)
+    this.#reportWarnings(record, model)
     this.needsSample &&= record.value === null
 
     const upsert = 'upsert' in model && model.upsert ? ' with upsert' : ''
@@ -127,7 +127,7 @@ class TopicPreview {
   }
 
   /** Reports the writes that succeed, but probably change the wrong document. */
-  #reportDoubts(record: SinkRecord, model: WriteModel): void {
+  #reportWarnings(record: SinkRecord, model: WriteModel): void {
     const report = (setting: string, message: string): void =>
       this.#context.report('doubtful', setting, message)
     const strategy = idStrategyOf(this.#values)

@@ -12,7 +12,7 @@ import {
   connectionWarnings,
   CUSTOM_AUTHENTICATION,
   errorSetting,
-  ORIGINAL,
+  JAVA_CONNECTOR,
   PROVIDER,
 } from '../shared-settings.ts'
 import {
@@ -29,13 +29,14 @@ const OVERRIDABLE = [...Object.keys(TOPIC_SETTINGS), 'errors.tolerance'].toSorte
 )
 
 export const mongoSinkSettings = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: JAVA_CONNECTOR,
   settings: { ...connectionSettings('mongodb://localhost:27017'), ...TOPIC_SETTINGS },
   families: [`${OVERRIDE}*`],
   ineffective: [
     {
       names: 'max.num.retries retries.defer.timeout',
-      reason: 'The original ignores it too, and relies on retryWrites in connection.uri.',
+      reason:
+        'The MongoDB Kafka connector ignores it too, and relies on retryWrites in connection.uri.',
     },
     { names: 'mongo.errors.log.enable', reason: 'A skipped record is always reported.' },
     PROVIDER,
@@ -73,7 +74,7 @@ export const mongoSinkSettings = new ConnectorSettings({
 export function propertiesOfTopic(properties: Properties, topic: string): Properties {
   if (!isSubscribed(properties, topic)) {
     throw new ConnectError(
-      `Unknown topic: ${topic}. As in the original, a topic that a transform renames must still be in topics or match topics.regex`,
+      `Unknown topic: ${topic}. As in the MongoDB Kafka connector, a topic that a transform renames must still be in topics or match topics.regex`,
     )
   }
 

@@ -8,7 +8,7 @@ import type {
 import {
   ConnectError,
   DataError,
-  followsOriginal,
+  followsJava,
   type Properties,
   type SinkRecord,
   type SinkTaskContext,
@@ -44,7 +44,7 @@ export interface Bulk {
 
 const NAMESPACE_EXISTS = '48'
 const WHOLE_BATCH =
-  'A document with a field name that cannot be sent is one invalid record here. The original rejects its whole batch.'
+  'A document with a field name that cannot be sent is one invalid record here. The MongoDB Kafka connector rejects its whole batch.'
 
 /** Writes the records of one topic, with that topic's settings. */
 export class TopicWriter {
@@ -113,9 +113,9 @@ export class TopicWriter {
       return operationOf(this.#connection.driver, model)
     } catch (error) {
       const failsBatch = this.#tolerance !== 'none' && failureOf(() => encodeModel(model)) !== null
-      if (!failsBatch || !followsOriginal(this.#context, WHOLE_BATCH)) throw error
+      if (!failsBatch || !followsJava(this.#context, WHOLE_BATCH)) throw error
       return new DataError(
-        `As in the original, ${positionOf(record)} fails its whole batch: ${messageOf(error)}`,
+        `As in the MongoDB Kafka connector, ${positionOf(record)} fails its whole batch: ${messageOf(error)}`,
       )
     }
   }
@@ -221,7 +221,7 @@ function writeErrorsOf(error: MongoBulkWriteError | null): WriteError[] {
   return [error?.writeErrors ?? []].flat()
 }
 
-/** The format of the original's WriteException, which appears in dead letter queue headers. */
+/** The format of MongoDB's connector's WriteException, which appears in dead letter queue headers. */
 function toDataError({ code, errmsg, errInfo }: WriteError): DataError {
   const details = JSON.stringify(errInfo ?? {})
   return new DataError(`v=1, code=${code}, message=${errmsg}, details=${details}`)

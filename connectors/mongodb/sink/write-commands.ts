@@ -1,12 +1,12 @@
 // Turns write models into the commands that Java's driver sends for a bulk write.
 import type { AnyBulkWriteOperation, Document } from 'mongodb'
-import { followsOriginal, type PluginContext } from '../../../connect/api/index.ts'
+import { followsJava, type PluginContext } from '../../../connect/api/index.ts'
 import type { BsonDocument } from '../../databases/bson/bson-values.ts'
 import { toDriverValue, type MongoDriver } from '../../databases/mongodb.ts'
 import { checkOperators, type WriteModel } from './write-models.ts'
 
 const REORDERED =
-  'Records are sent in order, although bulk.write.ordered=false. The original groups the inserts, replacements, updates and deletes of a batch, so an older write can undo a newer one.'
+  'Records are sent in order, although bulk.write.ordered=false. The MongoDB Kafka connector groups the inserts, replacements, updates and deletes of a batch, so an older write can undo a newer one.'
 
 /** Throws `DataError`. */
 export function operationOf(driver: MongoDriver, model: WriteModel): AnyBulkWriteOperation {
@@ -44,6 +44,6 @@ export function splitIntoCommands<Write extends Pick<WriteModel, 'kind'>>(
   if (isOrdered) return runs
 
   const groups = Map.groupBy(writes, ({ kind }) => kind)
-  const regroups = groups.size < runs.length && followsOriginal(context, REORDERED)
+  const regroups = groups.size < runs.length && followsJava(context, REORDERED)
   return regroups ? [...groups.values()] : runs
 }

@@ -39,7 +39,7 @@ const PRIMITIVES = new Map<string, SchemaType>([
   ['boolean', 'BOOLEAN'],
 ])
 
-/** Throws `ConfigError`. As in the original, logical types are ignored. */
+/** Throws `ConfigError`. As in MongoDB's connector, logical types are ignored. */
 export function parseAvroSchema(text: string): Schema {
   let json: Json
   try {
@@ -105,7 +105,7 @@ function readRecord(json: JsonObject, outer: Scope): Schema {
   return schema
 }
 
-/** The original drops the default of a union, and its task fails on that of an array or a map. */
+/** MongoDB's connector drops the default of a union, and its task fails on that of an array or a map. */
 function withDefault(schema: Schema, json: Json | undefined, scope: Scope): Schema {
   if (json === undefined || schema.isOptional) return schema
   if (schema.type === 'ARRAY' || schema.type === 'MAP')

@@ -1,7 +1,7 @@
 import type { Db, Document, Long } from 'mongodb'
 import {
   ConnectError,
-  followsOriginal,
+  followsJava,
   rejectDifference,
   warnOnce,
   type SourceTaskContext,
@@ -16,7 +16,7 @@ import { idOf } from './event-records.ts'
 import { startTimeOf, type MongoSourceValues } from './source-settings.ts'
 
 const RETRY_BACKOFF_MS = 500
-/** The size of the first batch if a command names none, as the original's does by default. */
+/** The size of the first batch if a command names none, as MongoDB's connector's does by default. */
 const SERVER_BATCH_SIZE = 101
 const INVALID_RESUME_TOKEN = 260
 /** Also ChangeStreamFatalError, ChangeStreamHistoryLost and BSONObjectTooLarge. */
@@ -26,9 +26,9 @@ const FATAL = new Set([13, 18, 20, 8000, 40_415])
 /** CursorNotFound, and the errors of a server that is shutting down or is not the primary. */
 const TRANSIENT = new Set([43, 91, 189, 10_107, 11_600, 11_602, 13_435, 13_436])
 const INVALIDATED =
-  'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again without a resume token, and can miss the changes on both sides of it.'
+  'A drop or a rename has invalidated the change stream, which continues right after that event. The MongoDB Kafka connector starts again without a resume token, and can miss the changes on both sides of it.'
 const REPLAYED =
-  'A drop or a rename has invalidated the change stream, which continues right after that event. The original starts again at the time in startup.mode.timestamp.start.at.operation.time, and repeats the same changes without end.'
+  'A drop or a rename has invalidated the change stream, which continues right after that event. The MongoDB Kafka connector starts again at the time in startup.mode.timestamp.start.at.operation.time, and repeats the same changes without end.'
 
 interface Options {
   readonly connection: MongoConnection
@@ -99,25 +99,25 @@ export class ResumingChangeStream {
     }
   }
 
-  /** The original does not read the cursor that it opens at the start if that is already closed. */
+  /** MongoDB's connector does not read the cursor that it opens at the start if that is already closed. */
   #skipsBatch(documents: readonly Buffer[]): boolean {
     const { context, values } = this.#options
     const isFirst =
       this.#isResuming && documents.length <= (values['batch.size'] || SERVER_BATCH_SIZE)
     this.#isResuming = false
-    return isFirst && this.#isInvalidated && followsOriginal(context, INVALIDATED)
+    return isFirst && this.#isInvalidated && followsJava(context, INVALIDATED)
   }
 
   #chooseRestart(): void {
     const { context, values } = this.#options
     this.#isInvalidated = false
     if (startTimeOf(values) !== null) return rejectDifference(context, REPLAYED)
-    if (!followsOriginal(context, INVALIDATED)) return
+    if (!followsJava(context, INVALIDATED)) return
 
     this.#token = null
     warnOnce(
       context,
-      'A drop or a rename has invalidated the change stream. As in the original, it starts again without a resume token, which may lose changes.',
+      'A drop or a rename has invalidated the change stream. As in the MongoDB Kafka connector, it starts again without a resume token, which may lose changes.',
     )
   }
 
@@ -170,7 +170,7 @@ export class ResumingChangeStream {
     this.#token = Buffer.from(this.#options.connection.driver.BSON.serialize(token))
   }
 
-  /** Throws unless the original would carry on. */
+  /** Throws unless MongoDB's connector would carry on. */
   async #recover(error: unknown, hasOpened: boolean): Promise<void> {
     const { connection, context, toleratesErrors } = this.#options
     if (context.signal.aborted) return
@@ -187,7 +187,7 @@ export class ResumingChangeStream {
     } else {
       warnOnce(
         context,
-        `Cannot read the change stream. As in the original, the task keeps trying: ${messageOf(error)}`,
+        `Cannot read the change stream. As in the MongoDB Kafka connector, the task keeps trying: ${messageOf(error)}`,
       )
     }
     await context.sleep(RETRY_BACKOFF_MS)

@@ -59,7 +59,7 @@ export function insertEventStages(
   ]
 }
 
-/** In the original's copied events, `ns` follows the fields that the pipeline adds. */
+/** In MongoDB's connector's copied events, `ns` follows the fields that the pipeline adds. */
 function withNamespaceLast(event: Buffer): Buffer {
   const namespace = findRawField(event, 'ns')
   if (namespace === null) return event
@@ -89,7 +89,9 @@ async function listDatabases(client: MongoClient, context: SourceTaskContext): P
     const prefix = SYSTEM_DATABASES.find((each) => name.startsWith(each))
     if (prefix === undefined) return [name]
     if (prefix !== name)
-      context.warn(`As in the original, ${name} is not copied, because it starts with "${prefix}"`)
+      context.warn(
+        `As in the MongoDB Kafka connector, ${name} is not copied, because it starts with "${prefix}"`,
+      )
     return []
   })
 }

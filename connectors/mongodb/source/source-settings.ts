@@ -18,7 +18,7 @@ import {
   CUSTOM_AUTHENTICATION,
   flagSetting,
   optionalChoice,
-  ORIGINAL,
+  JAVA_CONNECTOR,
   parseDocumentSetting,
   parsedSetting,
   parseListSetting,
@@ -116,7 +116,7 @@ const SETTINGS = {
 export type MongoSourceValues = ValuesOf<typeof SETTINGS>
 
 export const mongoSourceSettings = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: JAVA_CONNECTOR,
   settings: SETTINGS,
   renamed: {
     'copy.existing.pipeline': 'startup.mode.copy.existing.pipeline',
@@ -168,7 +168,7 @@ function parseStartTime(text: string): RawValue {
   )
 }
 
-/** The original accepts any case in validation, and then fails the task. */
+/** MongoDB's connector accepts any case in validation, and then fails the task. */
 function spellingProblems(values: MongoSourceValues): SettingProblem[] {
   const names = [
     'change.stream.full.document',

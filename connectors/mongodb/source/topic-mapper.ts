@@ -8,7 +8,7 @@ type TopicSettings = Readonly<
 
 const VARIABLE = /\{(db|sep|coll|sep_coll|coll_sep|sep_coll_sep)\}/g
 
-/** Names the topic of a namespace, as the original's DefaultTopicMapper does. */
+/** Names the topic of a namespace, as MongoDB's connector's DefaultTopicMapper does. */
 export class TopicMapper {
   readonly #settings: TopicSettings
   readonly #names = new Map<string, string>()

@@ -1,4 +1,4 @@
-// Java's converters return a HashMap, so the originals write the entries of a map in hash order.
+// Java's converters return a HashMap, so the Java connectors write the entries of a map in hash order.
 import {
   copyFloatHint,
   fieldValuesOf,
@@ -13,7 +13,7 @@ import { javaHash } from '../../../src/base/java-hash.ts'
 import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
 import type { FileFormat } from './file-format.ts'
 
-/** In strict mode, the result writes maps with string or integer keys in the original's order. */
+/** In strict mode, the result writes maps with string or integer keys in the Java connector's order. */
 export function withJavaMapOrder(format: FileFormat, mode: PluginMode): FileFormat {
   if (mode.strict !== true) return format
   return { ...format, encode: (schema, value, hint) => format.encode(schema, reorder(value), hint) }

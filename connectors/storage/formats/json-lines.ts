@@ -27,7 +27,7 @@ export function createJsonFormat({ decimalFormat, gzipLevel }: FormatOptions): D
 }
 
 /**
- * The original passes only structs to JsonConverter. Jackson writes all other values, so a map is
+ * The Java connector passes only structs to JsonConverter. Jackson writes all other values, so a map is
  * always an object, a decimal a number, and a date the milliseconds since the epoch.
  */
 class LineEncoder {

@@ -10,7 +10,7 @@ export interface DateNames {
 }
 
 /**
- * The original passes the whole setting to Java as a language. Anything but a language code, even
+ * The Java connector passes the whole setting to Java as a language. Anything but a language code, even
  * `fr_FR`, therefore selects Java's root locale, which has abbreviated English names.
  */
 export function dateNamesOf(locale: string): DateNames {

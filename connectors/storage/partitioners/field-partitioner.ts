@@ -1,6 +1,6 @@
 import {
   DataError,
-  followsOriginal,
+  followsJava,
   Instant,
   javaClassOf,
   rejectDifference,
@@ -33,9 +33,9 @@ export function createFieldEncoder(
     const escaped = escape(text)
     if (escaped === text || context === undefined) return escaped
 
-    const difference = `A value of the partition field "${path.join('.')}" is percent-encoded here. The original uses it unchanged, which gives another path or fails`
+    const difference = `A value of the partition field "${path.join('.')}" is percent-encoded here. Confluent's FieldPartitioner uses it unchanged, which gives another path or fails`
     if (!isSafeUnescaped(text, reserved)) rejectDifference(context, difference)
-    return followsOriginal(context, difference) ? text : escaped
+    return followsJava(context, difference) ? text : escaped
   }
 
   return ({ value }) => {

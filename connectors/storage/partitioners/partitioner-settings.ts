@@ -88,7 +88,7 @@ export function extractorKind(values: PartitionerValues): string | undefined {
   return match?.[1] ?? match?.[2]
 }
 
-/** Checks only the settings that the selected partitioner reads, as the original does. */
+/** Checks only the settings that the selected partitioner reads, as the Java connector does. */
 export function checkPartitioner(values: PartitionerValues): SettingProblem[] {
   const kind = partitionerKind(values)
   const problems: SettingProblem[] = []

@@ -63,7 +63,10 @@ function readTimestamp(
   }
   if (value === null) throw new UnreportedError(`${subject} is missing or null`)
   if (context !== undefined && (schema?.type === 'INT8' || schema?.type === 'INT16')) {
-    rejectDifference(context, `${subject} has the type ${schema.type}, which the original fails on`)
+    rejectDifference(
+      context,
+      `${subject} has the type ${schema.type}, which Confluent's TimeBasedPartitioner fails on`,
+    )
   }
 
   const epochMs = toEpochMs(schema, value)
@@ -89,7 +92,10 @@ function checkRange(epochMs: number, subject: string, context?: PluginContext): 
 
   const problem = `${subject} is out of range: expected milliseconds since the epoch`
   if (context !== undefined) {
-    rejectDifference(context, `${problem}. The original uses a year with six or more digits`)
+    rejectDifference(
+      context,
+      `${problem}. Confluent's TimeBasedPartitioner uses a year with six or more digits`,
+    )
   }
   throw new DataError(problem)
 }

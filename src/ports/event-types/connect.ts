@@ -25,7 +25,7 @@ export interface ConnectEvents {
   'record.failed': Entry
   /** A converter, transform or connector lost data. A task reports each kind of loss once. */
   'record.altered': Entry
-  /** A bundled plugin met a setting or a record that its Java original handles differently. */
+  /** A bundled plugin met a setting or a record that the Java plugin handles differently. */
   'plugin.differs': Entry
   /** A source task aborted a transaction at its connector's request. */
   'transaction.aborted': Entry

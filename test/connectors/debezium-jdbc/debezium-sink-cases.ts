@@ -61,14 +61,14 @@ export function debeziumSinkCases(get: (kind: Kind) => () => TestDatabase): void
   }
 
   it.for(['postgresql', 'mysql', 'mariadb'] as const)(
-    'leaves the same tables and rows in %s as the original, and fails on the same records',
+    'leaves the same tables and rows in %s as the Java connector, and fails on the same records',
     { timeout: COMPARISON_TIMEOUT_MS },
     async (kind, { expect }) => {
       const server = get(kind)()
       const cases = [...(await typeCases(kind)), ...modeCases(kind)]
       const recording = new Recording<Outcome>({
         name: `debezium-jdbc-${kind}`,
-        command: 'npm run test:connectors -- jdbc.test -t "as the original"',
+        command: 'npm run test:connectors -- jdbc.test -t "as the Java connector"',
         sources: ['test/connectors/debezium-jdbc/{SinkDriver.java,sink-runs.ts}'],
         cases,
         release: "Debezium's JDBC sink 3.6.0.Final",

@@ -84,7 +84,7 @@ export async function runCases(server: TestDatabase, cases: readonly SinkCase[],
   const outcomes = cases.map(({ name }, index): [string, Outcome] => {
     const id = idOf(index)
     const own = JSON.stringify(tables.filter(([table]) => table.toLowerCase().includes(id)))
-    // The original puts a time of day on the current date.
+    // The Java connector puts a time of day on the current date.
     const today = new Date().toISOString().slice(0, 10)
     const entries = JSON.parse(own.replaceAll(id, ID).replaceAll(today, 'TODAY')) as typeof tables
     return [name, { hasFailed: errors[index] !== null, tables: Object.fromEntries(entries) }]
@@ -139,7 +139,7 @@ export async function runOnKafkette(
       for (const batch of batches) await task.put(batch.map((each) => convert(each, offset++)))
       errors.push(null)
     } catch (error) {
-      // A TypeError would be a bug, even if the original fails too.
+      // A TypeError would be a bug, even if the Java connector fails too.
       if (!(error instanceof KafketteError) || error.cause instanceof TypeError) throw error
       errors.push(error.message)
     }

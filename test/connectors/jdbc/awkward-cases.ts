@@ -6,7 +6,7 @@ import { PASSWORD, USER } from '../../../fixture/launch/servers/external-server.
 import {
   hasCommitted,
   observeConnector,
-  RecordedOriginal,
+  RecordedConnector,
   type Observation,
   type RecordedCase,
 } from '../support/recorded-connector.ts'
@@ -50,7 +50,7 @@ const inputs = readFileSync(new URL('awkward-inputs.jsonl', import.meta.url), 'u
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as AwkwardCase)
-const original = new RecordedOriginal(
+const recorded = new RecordedConnector(
   new URL('awkward-results.jsonl', import.meta.url),
   'KAFKETTE_JDBC_PLUGIN_PATH',
 )
@@ -59,7 +59,7 @@ export function awkwardCases(getPostgres: () => TestDatabase, getMysql: () => Te
   let k: Cluster
   let databases: Record<AwkwardInput['database'], TestDatabase>
   beforeAll(async () => {
-    k = await original.startCluster()
+    k = await recorded.startCluster()
     // An extension can be installed only once in a database.
     databases = { postgresql: await getPostgres().createDatabase('awkward'), mysql: getMysql() }
 
@@ -74,9 +74,9 @@ export function awkwardCases(getPostgres: () => TestDatabase, getMysql: () => Te
 
   it.concurrent.for(inputs)('$name', async ({ failure, ...input }) => {
     const observed = await new AwkwardRun(k, databases[input.database], input).observe()
-    original.verify(input, observed)
+    recorded.verify(input, observed)
 
-    if (original.isRecording || input.difference !== undefined) return
+    if (recorded.isRecording || input.difference !== undefined) return
     expect(observed.error ?? 'no error').toContain(failure ?? 'no error')
   })
 }
@@ -124,7 +124,7 @@ class AwkwardRun {
     )
     if (seen.outcome !== 'running') return seen
 
-    // The original adds several columns in a random order.
+    // The Java connector adds several columns in a random order.
     const order = 'auto.evolve' in settings ? 'column_name' : 'ordinal_position'
     const columns = await this.#query(
       `SELECT CONCAT_WS(' ', table_name, column_name, ${this.#db.isPostgres ? 'udt_name' : 'column_type'}, is_nullable, column_default)
@@ -144,8 +144,8 @@ class AwkwardRun {
       ...(!('mode' in settings) && { mode: 'incrementing', 'incrementing.column.name': 'id' }),
       ...(!selectsTables && { 'table.whitelist': 't' }),
       [this.#db.isPostgres ? 'schema.pattern' : 'catalog.pattern']: '$S',
-      // The original's offsets are committed only after its next poll has returned.
-      ...(original.isRecording && { 'poll.linger.ms': 100 }),
+      // The Java connector's offsets are committed only after its next poll has returned.
+      ...(recorded.isRecording && { 'poll.linger.ms': 100 }),
       'topic.prefix': '$S-',
       'poll.interval.ms': settings['mode'] === 'bulk' ? 600_000 : 100,
     }
@@ -166,7 +166,7 @@ class AwkwardRun {
       if (hasStarted || data.records.length > before) activeMs = performance.now()
       return (
         this.#matchesRecording(data) ||
-        performance.now() > activeMs + QUIET_MS * (original.isRecording ? 1 : 3)
+        performance.now() > activeMs + QUIET_MS * (recorded.isRecording ? 1 : 3)
       )
     })
 
@@ -176,8 +176,8 @@ class AwkwardRun {
 
   #matchesRecording(data: SourceData): boolean {
     return (
-      !original.isRecording &&
-      JSON.stringify(data) === JSON.stringify(original.resultOf(this.#input).data)
+      !recorded.isRecording &&
+      JSON.stringify(data) === JSON.stringify(recorded.resultOf(this.#input).data)
     )
   }
 
@@ -193,7 +193,7 @@ class AwkwardRun {
     )
 
     // Kafkette stores an offset in every mode, and reading the topics is slow.
-    if (!original.isRecording && offsets.length === 0) return previous
+    if (!recorded.isRecording && offsets.length === 0) return previous
 
     // The text is compared, so that no number is rounded. A repeated schema is left out.
     let last = ''

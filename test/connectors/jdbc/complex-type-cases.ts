@@ -145,7 +145,7 @@ export function complexTypeCases(get: () => TestDatabase): void {
     expect(await write(db, 'pairs')).toMatchObject({ error: '', differences: [] })
   })
 
-  it('is needed by the original for an array of timestamps', async ({ expect }) => {
+  it('is needed by the Java connector for an array of timestamps', async ({ expect }) => {
     const schema = new Schema('ARRAY', { valueSchema: timestampSchema() })
     const given = sinkCase(get(), 'instants', schema, [new Instant(0)], { 'auto.create': 'true' })
     const text = expect.stringContaining('An array of TIMESTAMP')

@@ -35,7 +35,7 @@ async function expectProtoRejected(db: TestDatabase, table: string) {
 }
 
 export function sinkCases(getDatabase: () => TestDatabase) {
-  it("creates the original's column types and writes exact values", async () => {
+  it("creates the Java connector's column types and writes exact values", async () => {
     const db = getDatabase()
     const decimal = '-1234567890123456789012345678.0123456789'
     const struct = structOf(

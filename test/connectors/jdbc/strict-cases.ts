@@ -98,7 +98,7 @@ export function strictCases(getPostgres: () => TestDatabase, getMysql: () => Tes
       const given = { ...sinkCase(db, table, INT32_SCHEMA, 1, settings), hasDeadLetterQueue: true }
       const { strict, lenient } = await inBothModes(given)
       expect(strict).toMatchObject({ error: '', deadLetters: [0, 1] })
-      expect(lenient.error).toContain('the original reports the affected records')
+      expect(lenient.error).toContain("Confluent's JDBC sink reports the affected records")
     },
   )
 

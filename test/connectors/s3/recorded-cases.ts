@@ -115,7 +115,7 @@ const COLUMNS: Record<string, Column> = {
 
 export const CASES: S3Case[] = []
 
-/** The cases in which strict mode names a difference instead of giving the original's result. */
+/** The cases in which strict mode names a difference instead of giving the Java connector's result. */
 const DIFFERENCES: Record<string, string> = {
   'parquet-enum-dlq': 'not a symbol',
   'null-header-dlq': 'still writes its value',

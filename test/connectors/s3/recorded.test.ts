@@ -10,7 +10,7 @@ import { readFiles, type FileContent, type StoredFile } from '../support/file-re
 import {
   hasCommitted,
   observeConnector,
-  RecordedOriginal,
+  RecordedConnector,
   type Observation,
 } from '../support/recorded-connector.ts'
 import { CASES, SAME_RECORDS_ONLY, type S3Case } from './recorded-cases.ts'
@@ -41,7 +41,7 @@ interface Run extends Observation {
   readonly deadLetters: readonly number[]
 }
 
-const original = new RecordedOriginal(
+const recorded = new RecordedConnector(
   new URL('recorded-results.jsonl', import.meta.url),
   'KAFKETTE_S3_PLUGIN_PATH',
 )
@@ -52,7 +52,7 @@ let s3: S3
 // All cases run first, so that one Python process reads their Avro and Parquet files.
 beforeAll(async () => {
   await using server = await startMinio(PASSWORD)
-  await using k = await original.startCluster()
+  await using k = await recorded.startCluster()
   const credentials = { accessKeyId: PASSWORD, secretAccessKey: PASSWORD }
   s3 = new S3({ endpoint: server.url, region: 'us-east-1', credentials, forcePathStyle: true })
 
@@ -73,11 +73,11 @@ beforeAll(async () => {
 it.for(CASES)('$name', (each) => {
   const { objects, deadLetters, ...observed } = runs.get(each)!
   const data = { objects: objects.map(describeObject), deadLetters }
-  if (original.isRecording || !SAME_RECORDS_ONLY.includes(each.name)) {
-    return original.verify(each, observed.outcome === 'running' ? { ...observed, data } : observed)
+  if (recorded.isRecording || !SAME_RECORDS_ONLY.includes(each.name)) {
+    return recorded.verify(each, observed.outcome === 'running' ? { ...observed, data } : observed)
   }
 
-  const expected = original.resultOf(each).data as typeof data
+  const expected = recorded.resultOf(each).data as typeof data
   expect(data, 'The case no longer differs').not.toEqual(expected)
   expect(deadLetters).toEqual(expected.deadLetters)
   expect(parseValues(data.objects)).toEqual(parseValues(expected.objects))
@@ -107,7 +107,7 @@ async function runCase(k: Cluster, url: string, { name, settings, records }: S3C
     'errors.deadletterqueue.context.headers.enable': 'true',
   }).filter((entry): entry is [string, string] => entry[1] !== null)
   const observed = await observeConnector(k, name, Object.fromEntries(entries), async () => {
-    // The original commits only up to the last record that it has written.
+    // The Java connector commits only up to the last record that it has written.
     const dead = await readDeadLetters(k, queue)
     const count = records.findLastIndex((_, offset) => !dead.includes(offset)) + 1
     return await hasCommitted(k, name, count)
@@ -154,7 +154,7 @@ function describeObject(object: StoredObject) {
   }
 }
 
-/** The original prints a default such as the float 19.99 with the digits of a double. */
+/** The Java connector prints a default such as the float 19.99 with the digits of a double. */
 function parseAvroSchema(text: string): unknown {
   return JSON.parse(text, (_, node: { type?: { type: string }[]; default?: unknown } | null) => {
     const isFloat = [node?.type].flat()[0]?.type === 'float'

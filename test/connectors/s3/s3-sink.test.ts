@@ -45,7 +45,7 @@ function targetOf(
 }
 
 /** For requests that MinIO does not accept without TLS, and for responses that it never sends. */
-async function startStandIn(listener: RequestListener) {
+async function startStub(listener: RequestListener) {
   const server = createServer(listener).listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {
@@ -192,25 +192,25 @@ it.concurrent.each([
   ],
 ])('sends the %s encryption headers, and retries SlowDown', async (name, settings, expected) => {
   const uploads: IncomingHttpHeaders[] = []
-  using standIn = await startStandIn((request, response) => {
+  using stub = await startStub((request, response) => {
     const isFirstUpload = request.method === 'PUT' && uploads.push(request.headers) === 1
     response.statusCode = isFirstUpload ? 503 : 200
     request
       .resume()
       .on('end', () => response.end(isFirstUpload ? '<Error><Code>SlowDown</Code></Error>' : ''))
   })
-  await startSink(target, name, { ...settings, 'store.url': standIn.url }, [event(0)])
+  await startSink(target, name, { ...settings, 'store.url': stub.url }, [event(0)])
   await waitForCommit(target.k, name, 1)
   expect(uploads).toMatchObject([expected, expected])
 })
 
 it.concurrent('closes its connection to a frozen server when it stops', async () => {
   const upload = Promise.withResolvers<{ closed: Promise<unknown> }>()
-  using standIn = await startStandIn((request, response) => {
+  using stub = await startStub((request, response) => {
     if (request.method === 'PUT') upload.resolve({ closed: once(response, 'close') })
     else response.end()
   })
-  const settings = { 'store.url': standIn.url, 'shutdown.timeout.ms': '50' }
+  const settings = { 'store.url': stub.url, 'shutdown.timeout.ms': '50' }
   await startSink(target, 'frozen', settings, [event(0)])
   const { closed } = await upload.promise
   let isClosed = false
@@ -239,12 +239,12 @@ it.concurrent.each([
   ['with-path', 404, '<Error><Code>NoSuchKey</Code></Error>', 'Remove the bucket name'],
   ['no-conditions', 501, '<Error><Code>NotImplemented</Code></Error>', 'conditional.writes=false'],
 ])('explains the response of %s', async (name, status, body, message) => {
-  using standIn = await startStandIn(({ method }, response) => {
+  using stub = await startStub(({ method }, response) => {
     if (method === 'HEAD') response.writeHead(404).end()
     else if (method === 'GET' && status === 501) response.end()
     else response.writeHead(status).end(body)
   })
-  await startSink(target, name, { ...SCHEDULE, 'store.url': standIn.url }, [event(0)])
+  await startSink(target, name, { ...SCHEDULE, 'store.url': stub.url }, [event(0)])
   expect(await failureOf(target.k, name)).toContain(message)
 })
 

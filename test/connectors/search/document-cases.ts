@@ -77,7 +77,7 @@ function sampleCases(s: SearchSetup) {
       { key: 'a', value: null },
     ])
     await Promise.all([runSample(keyless!, 1), runSample(keyed!, 3)])
-    // As in the original, index.prefix and index.suffix do not change the name.
+    // As in the Java connector, index.prefix and index.suffix do not change the name.
     expect(await s.documents('alder-birch')).toEqual({ 'alder-birch+0+0': { n: 1 } })
     expect(await s.documents('alder')).toEqual({ b: { n: 2 } })
 

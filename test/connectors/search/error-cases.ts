@@ -55,7 +55,7 @@ function toleranceCases(s: SearchSetup) {
     )
   })
 
-  test('in strict mode, a delete after upserts can be lost, as in the original', async () => {
+  test('in strict mode, a delete after upserts can be lost, as in the Java connector', async () => {
     const settings = {
       'connection.url': s.server.url,
       'schema.ignore': 'true',

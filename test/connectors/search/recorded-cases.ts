@@ -15,7 +15,7 @@ import { hasCommitted, observeConnector } from '../support/recorded-connector.ts
 import {
   CASES,
   needsServer,
-  original,
+  recorded,
   resolveCase,
   TIMESTAMP_MS,
   type Fault,
@@ -24,14 +24,14 @@ import {
 import { startProxy, type Intercept } from './search-proxy.ts'
 import { readDeadLetters, request, type SearchSetup } from './search-setup.ts'
 
-/** The original's client requires these. */
+/** The Java connector's client requires these. */
 const HEADERS = { 'content-type': 'application/json', 'x-elastic-product': 'Elasticsearch' }
 const ELASTICSEARCH_URL = env['KAFKETTE_ELASTICSEARCH_URL']
 const GENERATED_ID = /^[\w-]{20}$/
 
-export function originalCases(s: Pick<SearchSetup, 'server'>) {
+export function recordedCases(s: Pick<SearchSetup, 'server'>) {
   let k: Cluster
-  beforeAll(async () => void (k = await original.startCluster()))
+  beforeAll(async () => void (k = await recorded.startCluster()))
   afterAll(() => k.stop())
 
   const cases = ELASTICSEARCH_URL === undefined ? CASES.filter(isAlwaysRun) : CASES
@@ -59,7 +59,7 @@ export function originalCases(s: Pick<SearchSetup, 'server'>) {
       hasCommitted(k, name, records.length),
     )
     // Timing decides what a task writes before it fails.
-    if (seen.outcome !== 'running') return original.verify(given, seen)
+    if (seen.outcome !== 'running') return recorded.verify(given, seen)
 
     const queue = settings['errors.deadletterqueue.topic.name']
     const data = {
@@ -67,7 +67,7 @@ export function originalCases(s: Pick<SearchSetup, 'server'>) {
       mappings: settings['schema.ignore'] === 'true' ? undefined : await readMappings(url, name),
       deadLetters: queue && (await readDeadLetters(k, queue)),
     }
-    original.verify(given, { ...seen, data })
+    recorded.verify(given, { ...seen, data })
   })
 }
 

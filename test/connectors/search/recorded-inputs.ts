@@ -1,7 +1,7 @@
 // The inputs that Confluent's Elasticsearch sink was run on. "{name}" stands for the topic of a
 // case, and "{url}" for the server.
 import { readFileSync } from 'node:fs'
-import { RecordedOriginal, type RecordedCase } from '../support/recorded-connector.ts'
+import { RecordedConnector, type RecordedCase } from '../support/recorded-connector.ts'
 
 export interface Fault {
   readonly status: number
@@ -33,7 +33,7 @@ export const CASES = readFileSync(new URL('recorded-inputs.jsonl', import.meta.u
   .split('\n')
   .map((line) => JSON.parse(line) as SearchCase)
 
-export const original = new RecordedOriginal(
+export const recorded = new RecordedConnector(
   new URL('recorded-results.jsonl', import.meta.url),
   'KAFKETTE_ELASTICSEARCH_PLUGIN_PATH',
 )
@@ -47,7 +47,7 @@ const DEFAULTS = {
   'read.timeout.ms': '60000',
   'retry.backoff.ms': '1',
   'linger.ms': '100',
-  // The original's concurrent requests can overtake each other.
+  // The Java connector's concurrent requests can overtake each other.
   'max.in.flight.requests': '1',
   'schema.ignore': 'true',
   'key.converter': 'org.apache.kafka.connect.storage.StringConverter',

@@ -3,7 +3,7 @@ import { env } from 'node:process'
 import { afterAll, beforeAll, describe } from 'vitest'
 import { documentCases } from './document-cases.ts'
 import { errorCases } from './error-cases.ts'
-import { originalCases } from './recorded-cases.ts'
+import { recordedCases } from './recorded-cases.ts'
 import { crashCases, transportCases } from './transport-cases.ts'
 import { SearchSetup } from './search-setup.ts'
 
@@ -23,7 +23,7 @@ describe.concurrent('requests', () => {
   transportCases(setup)
 })
 describe.concurrent("Confluent's recorded results", () => {
-  originalCases(setup)
+  recordedCases(setup)
 })
 describe('overload and crashes', () => {
   crashCases(setup)

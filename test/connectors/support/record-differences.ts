@@ -1,4 +1,4 @@
-// Compares the records of a Kafkette connector with those of the Java original, field by field.
+// Compares the records of a Kafkette connector with those of the Java connector, field by field.
 import type { ReadRecord } from '../../../fixture/index.ts'
 import {
   ExactNumber,

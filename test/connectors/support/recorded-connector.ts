@@ -29,7 +29,7 @@ export interface Observation {
 /** Every other property is input, and a change to it needs a new recording. */
 export interface RecordedCase {
   readonly name: string
-  /** Strict mode does not give the original's result, but names a difference with this text. */
+  /** Strict mode does not give the Java connector's result, but names a difference with this text. */
   readonly difference?: string
 }
 
@@ -39,7 +39,7 @@ export interface RecordedResult extends Omit<Observation, 'error'> {
   readonly exception?: string
 }
 
-export class RecordedOriginal {
+export class RecordedConnector {
   readonly #file: URL
   readonly #variable: string
   readonly #results: Map<string, RecordedResult>
@@ -57,7 +57,7 @@ export class RecordedOriginal {
     return process.env[this.#variable] !== undefined
   }
 
-  /** Its worker is in strict mode, or is Apache Kafka's with the original while recording. */
+  /** Its worker is in strict mode, or is Apache Kafka's with the Java connector while recording. */
   startCluster(options: { readonly registry?: boolean } = {}): Promise<Cluster> {
     const java = { pluginPath: process.env[this.#variable], jvmOptions: JVM_OPTIONS }
     const properties = { 'offset.flush.interval.ms': 200 }
@@ -75,13 +75,13 @@ export class RecordedOriginal {
   verify(input: RecordedCase, observed: Observation): void {
     if (this.isRecording) return this.#record(input, observed)
 
-    const original = comparable(this.resultOf(input))
+    const recorded = comparable(this.resultOf(input))
     if (input.difference === undefined) {
-      expect(comparable(observed), `Error: ${observed.error ?? 'none'}`).toEqual(original)
+      expect(comparable(observed), `Error: ${observed.error ?? 'none'}`).toEqual(recorded)
     } else {
       expect(observed.error).toContain(strictModeProblem(''))
       expect(observed.error).toContain(input.difference)
-      expect(comparable(observed), 'The case no longer differs').not.toEqual(original)
+      expect(comparable(observed), 'The case no longer differs').not.toEqual(recorded)
     }
   }
 

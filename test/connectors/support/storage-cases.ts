@@ -210,7 +210,7 @@ function testRecoveryCases(target: () => StorageTarget) {
   })
 
   it('fails on an unknown host at startup, and retries it later', async () => {
-    using standIn = await startForwarder(target().server.port)
+    using forwarder = await startForwarder(target().server.port)
     let failures = Infinity
     const { lookup } = dns
     using _ = vi.spyOn(dns, 'lookup').mockImplementation(((host, options, done) => {
@@ -219,7 +219,7 @@ function testRecoveryCases(target: () => StorageTarget) {
     }) as LookupFunction as typeof lookup)
     const scheme = 'hdfs.url' in target().settings ? 'webhdfs' : 'http'
     const settings = {
-      'store.url': `${scheme}://store.test:${standIn.port}`,
+      'store.url': `${scheme}://store.test:${forwarder.port}`,
       'retry.backoff.ms': '10',
       ...(scheme === 'http' && { 's3.part.retries': '0' }),
     }
@@ -229,7 +229,7 @@ function testRecoveryCases(target: () => StorageTarget) {
     failures = 0
     await runSink(target(), 'renamed', settings, [event(0)])
     failures = 3
-    standIn.disconnect()
+    forwarder.disconnect()
     await target().k.produce('renamed', [event(1)])
     await waitForCommit(target().k, 'renamed', 2)
     expect(failures).toBeLessThan(0)

@@ -29,7 +29,7 @@ const typed = (valueSchema: Schema, fields: ConstructorParameters<typeof Struct>
 })
 const containing = (text: string): unknown => expect.stringContaining(text)
 
-describe('a setting that the original rejects', () => {
+describe('a setting that the Java connector rejects', () => {
   const url = { 'connection.url': 'jdbc:sqlite:a.db', 'topic.prefix': 'p' }
   const flow = {
     'source.cluster.alias': 'a',
@@ -111,7 +111,7 @@ describe('the JDBC source', () => {
     [true, 'Strict mode rejects'],
     [false, 'reads DATETIME as a Date'],
   ] as const)(
-    'with strict=%s reports a type that the original maps differently',
+    'with strict=%s reports a type that the Java connector maps differently',
     async ([strict, text]) => {
       const { path } = sqliteFile(
         "CREATE TABLE t (at DATETIME); INSERT INTO t VALUES ('2024-01-01')",

@@ -6,7 +6,7 @@ import {
 } from '../../../../connect/api/index.ts'
 import { eventRouterSettings, placementProblem } from '../../transforms/event-router-settings.ts'
 import { extractStateSettings } from '../../transforms/extract-state-settings.ts'
-import { ORIGINAL } from '../mongodb-settings.ts'
+import { DEBEZIUM } from '../mongodb-settings.ts'
 
 const MODE = 'delete.tombstone.handling.mode'
 const RECORD_STATE = extractStateSettings.definition.settings
@@ -46,7 +46,7 @@ const DOCUMENT_STATE = {
 export type DocumentStateValues = ValuesOf<typeof DOCUMENT_STATE>
 
 export const documentStateSettings = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: DOCUMENT_STATE,
   removed: {
     ...extractStateSettings.definition.removed,
@@ -55,8 +55,8 @@ export const documentStateSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'route.by.field drop.fields.*',
-      inOriginal: 'ignored',
-      reason: `${ORIGINAL} does not use it in this transform either.`,
+      inJava: 'ignored',
+      reason: `${DEBEZIUM} does not use it in this transform either.`,
     },
     {
       names: 'replace.null.with.default',
@@ -104,24 +104,24 @@ const OUTBOX = {
 export type OutboxValues = ValuesOf<typeof OUTBOX>
 
 export const outboxSettings = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: OUTBOX,
   ineffective: [
     {
       names: 'collection.op.invalid.behavior',
-      inOriginal: 'ignored',
-      reason: `${ORIGINAL} does not read it either. Use table.op.invalid.behavior.`,
+      inJava: 'ignored',
+      reason: `${DEBEZIUM} does not read it either. Use table.op.invalid.behavior.`,
     },
     {
       names: 'collection.field.event.type',
       accepted: ['type'],
-      inOriginal: 'ignored',
-      reason: `${ORIGINAL} does not use it either. Use collection.fields.additional.placement.`,
+      inJava: 'ignored',
+      reason: `${DEBEZIUM} does not use it either. Use collection.fields.additional.placement.`,
     },
     {
       names: 'table.field.* table.fields.* table.expand.json.payload table.json.*',
-      inOriginal: 'ignored',
-      reason: `${ORIGINAL} does not read it either. The names of these settings start with "collection".`,
+      inJava: 'ignored',
+      reason: `${DEBEZIUM} does not read it either. The names of these settings start with "collection".`,
     },
     { names: 'tracing.*', reason: 'Kafkette does not create OpenTelemetry spans.' },
   ],

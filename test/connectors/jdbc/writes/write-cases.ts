@@ -1,4 +1,4 @@
-// Compares the values and the order of both JDBC sinks with the recorded results of their originals.
+// Compares the values and the order of both JDBC sinks with the recorded results of the Java connectors.
 // To record Confluent's again, set KAFKETTE_JDBC_PLUGIN_PATH to a directory with its jars in jdbc/.
 import { join } from 'node:path'
 import { it } from 'vitest'
@@ -57,36 +57,36 @@ export function writeCases(kind: Kind, getServer: () => TestDatabase): void {
       await matrix.create()
 
       const inputs = [SAMPLES, COLUMN_TYPES[kind]]
-      const original = await resultsOf(sink, `types-${kind}`, inputs, (run) =>
+      const recorded = await resultsOf(sink, `types-${kind}`, inputs, (run) =>
         matrix.writeEach(run),
       )
-      expect(Object.keys(original['text']!).length).toBeGreaterThan(SAMPLES.length / 2)
+      expect(Object.keys(recorded['text']!).length).toBeGreaterThan(SAMPLES.length / 2)
 
       expect(await matrix.writeEach((cases) => runOnKafkette(cases, sink.plugin, true))).toEqual(
-        original,
+        recorded,
       )
-      expect(await matrix.writeBatches(original)).toEqual(original)
+      expect(await matrix.writeBatches(recorded)).toEqual(recorded)
     },
   )
 
   it.for(SINKS)('$name applies rows in order', options, async (sink, { expect }) => {
     const samples = orderSamples(kind === 'postgresql')
     const write = (run: Runner) => writeInOrder(getServer(), sink, run)
-    const original = await resultsOf(sink, `order-${kind}`, samples, write)
-    expect(await write((cases) => runOnKafkette(cases, sink.plugin, true))).toEqual(original)
+    const recorded = await resultsOf(sink, `order-${kind}`, samples, write)
+    expect(await write((cases) => runOnKafkette(cases, sink.plugin, true))).toEqual(recorded)
     if (sink.name === 'debezium') return
 
     const lenient = await write((cases) => runOnKafkette(cases, sink.plugin))
     for (const { name, spansTables = false, settings } of samples) {
       if (spansTables || settings !== undefined) expect(lenient[name]?.hasFailed, name).toBe(false)
-      else expect(lenient[name], name).toEqual(original[name])
+      else expect(lenient[name], name).toEqual(recorded[name])
     }
   })
 
-  it('confluent treats defaults and names like the original', options, async ({ expect }) => {
+  it('confluent treats defaults and names like the Java connector', options, async ({ expect }) => {
     const [sink] = SINKS
     const samples = definitionSamples(kind === 'postgresql', sink.settings)
-    // Strict mode rejects a table before it is created, and the original sometimes afterwards.
+    // Strict mode rejects a table before it is created, and the Java connector sometimes afterwards.
     const write = async (run: Runner) => {
       const { outcomes } = await runCases(getServer(), samples, run)
       return Object.fromEntries(
@@ -97,8 +97,8 @@ export function writeCases(kind: Kind, getServer: () => TestDatabase): void {
       )
     }
 
-    const original = await resultsOf(sink, `definitions-${kind}`, samples, write)
-    expect(await write((cases) => runOnKafkette(cases, sink.plugin, true))).toEqual(original)
+    const recorded = await resultsOf(sink, `definitions-${kind}`, samples, write)
+    expect(await write((cases) => runOnKafkette(cases, sink.plugin, true))).toEqual(recorded)
   })
 }
 

@@ -26,7 +26,7 @@ describe('connector settings', () => {
 
   it('apply a removed setting with a warning, and ignore it in strict mode', () => {
     const current = new ConnectorSettings({
-      original: 'Original 3',
+      javaPlugin: 'Acme 3',
       settings: { hidden: { type: 'string', default: '' }, extra: { type: 'int', default: 0 } },
       renamed: { blacklist: 'hidden' },
       removed: { blacklist: 'hidden', extra: null, dropped: 'hidden' },
@@ -35,14 +35,14 @@ describe('connector settings', () => {
     expect(current.read(given)).toEqual({ hidden: 'ssn', extra: 1 })
     expect(current.read(given, { strict: true })).toEqual({ hidden: '', extra: 0 })
     expect(current.warnings(given)).toEqual([
-      'blacklist applies here, but not in production. Original 3 ignores this removed setting; use hidden',
-      'extra applies here, but not in production. Original 3 does not have this setting',
+      'blacklist applies here, but not in production. Acme 3 ignores this removed setting; use hidden',
+      'extra applies here, but not in production. Acme 3 does not have this setting',
     ])
     expect(current.warnings(given, { strict: true })[0]).toContain('blacklist has no effect')
     expect(current.read({ dropped: 'ssn' }).hidden).toBe('')
     expect(current.knows('dropped')).toBe(true)
     expect(current.warnings({ dropped: 'ssn' })).toEqual([
-      'dropped has no effect. Original 3 ignores this removed setting; use hidden',
+      'dropped has no effect. Acme 3 ignores this removed setting; use hidden',
     ])
   })
 

@@ -117,7 +117,7 @@ describe('the wording of a message', () => {
     expect(summaryOf(report)).toEqual(['invalid topics'])
   })
 
-  // Only the reason in the plugin's table says that the original ignores these too.
+  // Only the reason in the plugin's table says that the Java connector ignores these too.
   it.for<[Settings, string]>([
     [{ ...SEARCH, 'connector.class': 'ElasticsearchSink' }, 'type.name'],
     [{ ...SEARCH, 'connector.class': 'OpensearchSink' }, 'index.prefix'],
@@ -132,7 +132,7 @@ describe('the wording of a message', () => {
     [POSTGRES, 'truncate.handling.mode'],
     [POSTGRES, 'source.struct.version'],
     [MONGODB, 'mongodb.name'],
-  ])('keeps a setting that the original ignores an error (%#)', async ([base, name]) => {
+  ])('keeps a setting that the Java connector ignores an error (%#)', async ([base, name]) => {
     const report = await check([{ ...base, [name]: 'v1' }])
     expect(summaryOf(report)).toEqual([expect.stringMatching(`^(removed|ignored) ${name}$`)])
   })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { originalProblem } from '../../../../connect/check/java-rules.ts'
+import { javaProblem } from '../../../../connect/check/java-rules.ts'
 import { POSTGRES } from './check-files.ts'
 
 it.each([
@@ -7,5 +7,5 @@ it.each([
   ['VERIFY-CA', undefined],
   ['verify', 'unknown-choice'],
 ])('checks %s against choices with a hyphen', (text, kind) => {
-  expect(originalProblem(POSTGRES['connector.class'], 'database.sslmode', text)?.kind).toBe(kind)
+  expect(javaProblem(POSTGRES['connector.class'], 'database.sslmode', text)?.kind).toBe(kind)
 })

@@ -43,7 +43,7 @@ function transform(name: string, settings: Settings): Settings {
 
 it.each<[string, readonly Settings[], string]>([
   [
-    'a leftover of an old S3 sink',
+    'an obsolete setting of an old S3 sink',
     [{ ...S3, 'schema.generator.class': 'Default' }],
     'schema.generator',
   ],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { prepareConnector } from '../../../../connect/check/checked-connector.ts'
 import {
-  addStandIns,
+  addStubs,
   guessConnectorKind,
   type ClassSetting,
 } from '../../../../connect/check/stub-plugins.ts'
@@ -37,7 +37,7 @@ it.each<[string, Partial<ClassSetting>, string | RegExp]>([
   ['FileStreamSourc', { kind: 'sink' }, '"FileStreamSource"?'],
 ])('explains the missing class "%s" with %j', (className, parts, expected) => {
   const { findings } = sinkOf()
-  addStandIns(
+  addStubs(
     WORKER.plugins,
     [{ name: 'type', className, kind: 'transform', prefix: '', settings: {}, ...parts }],
     findings,

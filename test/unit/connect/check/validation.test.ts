@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { CheckedConnector } from '../../../../connect/check/checked-connector.ts'
 import type { FindingKind } from '../../../../connect/check/findings.ts'
-import { createStandIn } from '../../../../connect/check/stub-plugins.ts'
+import { createStub } from '../../../../connect/check/stub-plugins.ts'
 import { validate } from '../../../../connect/check/validation.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
@@ -59,9 +59,9 @@ it.each<[string, string, Settings]>([
   ['slot.name', 'a ', OTHER_DEBEZIUM],
   ['transforms.t.predicate', 'missing', { ...FILE_SINK, ...transforms({ t: { type: 'Filter' } }) }],
 ])('reports %s="%s" unless that setting is already invalid', async (name, text, others) => {
-  // The bundled connector would report the original's range itself.
-  const standIn = createStandIn(connectorOf(others).plugin)
-  const plugins = new Plugins([...builtinPlugins, standIn])
+  // The bundled connector would report the Java connector's range itself.
+  const stub = createStub(connectorOf(others).plugin)
+  const plugins = new Plugins([...builtinPlugins, stub])
   const after = (kind: FindingKind, earlier: string) => {
     const connector = connectorOf({ ...others, [name]: text }, { plugins })
     connector.findings.add(kind, earlier, 'earlier')

@@ -41,7 +41,7 @@ it('fails an ignored setting of the OpenSearch sink after its reason is reworded
 describe.each([
   'No reason.',
   'Kafkette cannot read it either.',
-  'The original has removed it, and rejects it too.',
+  'The Java plugin has removed it, and rejects it too.',
 ])('with the reason "%s"', (reason) => {
   const settings = new ConnectorSettings({
     settings: {
@@ -49,12 +49,12 @@ describe.each([
     },
     ineffective: [
       { names: 'tuning', reason },
-      { names: 'ignored', inOriginal: 'ignored', reason },
-      { names: 'old', inOriginal: 'removed', reason },
+      { names: 'ignored', inJava: 'ignored', reason },
+      { names: 'old', inJava: 'removed', reason },
     ],
     unsupported: [
       { names: 'missing', reason },
-      { names: 'rejected', inOriginal: 'rejected', reason },
+      { names: 'rejected', inJava: 'rejected', reason },
     ],
   })
   const plugin = debeziumTransformPlugin('Sample', settings, () => ({ apply: (record) => record }))

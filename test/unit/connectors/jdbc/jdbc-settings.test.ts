@@ -114,7 +114,7 @@ describe('JDBC settings', () => {
   })
 })
 
-describe('JDBC settings that the original reads differently', () => {
+describe('JDBC settings that the Java connector reads differently', () => {
   const base = { 'connection.url': 'jdbc:mysql://h/d' }
 
   it.each([

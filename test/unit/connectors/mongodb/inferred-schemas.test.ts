@@ -4,7 +4,7 @@ import { encodeValue } from '../../../../connectors/databases/bson/bson-values.t
 import { parseBsonDocument } from '../../../../connectors/databases/bson/json-parser.ts'
 import { SchemaInference } from '../../../../connectors/mongodb/source/inferred-schemas.ts'
 
-it('rejects an empty field name, as the original does', () => {
+it('rejects an empty field name, as the Java connector does', () => {
   const document = encodeValue(parseBsonDocument('{a: {"": 1}}'))
   expect(() => new SchemaInference().schemaOf(document)).toThrow(DataError)
 })

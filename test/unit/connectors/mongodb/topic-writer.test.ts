@@ -93,7 +93,7 @@ describe('TopicWriter', () => {
   it('skips only the record with an operator, and warns of the difference', () => {
     const { writer, warnings } = createWriter({ 'errors.tolerance': 'all' })
     expect(writer.plan(recordOf('{"$schema": 1}'))).toBeNull()
-    expect(warnings[0]).toContain('The original rejects its whole batch')
+    expect(warnings[0]).toContain('The MongoDB Kafka connector rejects its whole batch')
   })
 
   it('keeps the order of an unordered bulk write, and warns of the difference', () => {

@@ -9,7 +9,7 @@ import {
 } from '../../../../connect/plugin-api.ts'
 import { DocumentEncoder, withTimestamp } from '../../../../connectors/search/documents.ts'
 
-const FORMAT = { ignoresSchema: false, hasCompactMaps: true, isUpsert: false }
+const FORMAT = { ignoresSchema: false, hasCompactMaps: true, isUpsert: false, javaName: 'Acme' }
 const QUIET = { warn: () => undefined }
 
 test.for([

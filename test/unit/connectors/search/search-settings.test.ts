@@ -47,7 +47,7 @@ test('credentials in a URL are rejected without being quoted', () => {
   expect(JSON.stringify(problems)).not.toContain('hunter2')
 })
 
-test('settings that the originals ignore cause only a warning', () => {
+test('settings that the Java connectors ignore cause only a warning', () => {
   const aiven = { ...BASE, 'index.prefix': 'x-', 'write.method': 'index' }
   expect(openSearchSettings.problems(aiven)).toEqual([])
   expect(openSearchSettings.warnings(aiven)).toHaveLength(2)

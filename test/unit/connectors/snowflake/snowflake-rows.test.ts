@@ -107,7 +107,7 @@ describe('RECORD_CONTENT', () => {
     [null, -Infinity, ['"-Infinity"', '"-Infinity"', '"-Inf"']],
     [null, null, ['{}', '{}', '']],
   ])(
-    'follows each version of the original for value %#, in any time zone',
+    'follows each version of the Java connector for value %#, in any time zone',
     (schema, value, json) => {
       vi.stubEnv('TZ', 'Pacific/Chatham')
       expect([snowpipe, streaming, version4].map((read) => contentOf(read, schema, value))).toEqual(
@@ -216,7 +216,7 @@ describe('the settings', () => {
     expect(() => readVersion4(BASE)).toThrow('snowflake.enable.schematization is true by default')
   })
 
-  it('have the flush times of the original', () => {
+  it('have the flush times of the Java connector', () => {
     const lagging = streaming({ 'snowflake.streaming.max.client.lag': '2' })
     const times = [snowpipe(), streaming(), version4(), lagging].map((each) => each.flushIntervalMs)
     expect(times).toEqual([120_000, 30_000, 1000, 2000])

@@ -20,7 +20,7 @@ import { hdfsFormat, s3Format, writeFile } from '../../../support/connect/storag
 const GZIP = { 's3.compression.type': 'gzip' }
 const ROW = structSchema({ text: STRING_SCHEMA })
 
-test("files have the originals' extensions", async () => {
+test("files have the Java connectors' extensions", async () => {
   const formats = await Promise.all([
     s3Format('Avro', { 'avro.codec': 'snappy' }),
     s3Format('Json', GZIP),

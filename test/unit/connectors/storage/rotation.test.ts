@@ -235,7 +235,7 @@ describe('S3', () => {
     expect(Object.values((await write(settings, again, store)).files)).toEqual(['"new"\n"new"\n'])
   })
 
-  it('keeps an object of the original connector, and continues after its first record', async () => {
+  it('keeps an object of the Java connector, and continues after its first record', async () => {
     const store = new MemoryS3()
     store.objects.set('topics/t/partition=0/t+0+0.json', { text: 'old', metadata: {} })
     const settings = { 'rotate.schedule.interval.ms': '1000', timezone: 'UTC' }
@@ -245,7 +245,7 @@ describe('S3', () => {
 })
 
 describe('HDFS', () => {
-  it('continues after the files of the original connector', async () => {
+  it('continues after the files of the Java connector', async () => {
     const store = new MemoryHdfs()
     store.add('topics/t/partition=0/t+0+0000000000+0000000002.json', 'old')
     store.add('topics/t/partition=1/t+1+0000000000+0000000009.json', 'other')

@@ -117,7 +117,7 @@ describe('an incremental snapshot', () => {
     expect(task.records.at(-1)!.sourceOffset).toEqual({ position: expect.any(Number) })
   })
 
-  it('continues after a failed table, unless strict mode imitates an original that does not', async () => {
+  it('continues after a failed table, unless strict mode imitates a Java connector that does not', async () => {
     const signals: [string, unknown][] = [
       ['execute-snapshot', { 'data-collections': ['db.broken', 'db.t'] }],
     ]
