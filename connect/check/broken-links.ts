@@ -1,4 +1,4 @@
-// Reports the sinks that run without an error, but do not get the records that they are meant for.
+// Reports sinks that run without an error but do not receive the records meant for them.
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import type { SinkPreview } from '../api/preview.ts'
 import type { CheckedConnector } from './checked-connector.ts'
@@ -13,13 +13,13 @@ import { firstError, type RecordTrace, type TopicRecord } from './trace-types.ts
 
 const HISTORY_TOPIC = 'schema.history.internal.kafka.topic'
 
-/** Each of `runs` has the traces of one row of a source. */
+/** Each element of `runs` holds the traces of one source row. */
 export function checkLinks(
   pipeline: Pipeline,
   sinks: readonly CheckedConnector[],
   runs: readonly (readonly RecordTrace[])[],
 ): void {
-  // A pattern ignores case, so it does not show how its table is spelled.
+  // Table patterns ignore case, so the real case of a source's topics is not known.
   const outputs = new Set(runs.flatMap(outputsOf).map((topic) => topic.toLowerCase()))
   const unwritten = sinks.flatMap((sink) =>
     topicsOf(sink).flatMap(({ topic, isAssumed }) =>
@@ -72,7 +72,7 @@ export function checkSharedTopics(
     const own = source.converters[setting]
     if (['string', 'bytes', 'unknown'].includes(formatOf(own))) continue
 
-    // Files with one name are versions of one connector, which do not run together.
+    // Files with the same connector name are versions of one connector, and never run together.
     const first = writers.get(topic) ?? written
     writers.set(topic, first)
     if (nameOf(first.source) === nameOf(source)) continue

@@ -17,13 +17,13 @@ import { searchSources } from './source-inputs.ts'
 import { problemsOf, type RecordTrace, type TraceStep } from './trace-types.ts'
 
 export interface RecordResult {
-  /** The steps of each sample that reached the connector, and then of the records that it causes. */
+  /** The steps of each sample that reached the connector, then those of its derived records. */
   readonly records: readonly (readonly TraceStep[])[]
   /** The kinds of record that reached the connector, from samples or from generated rows. */
   readonly recordKinds: readonly string[]
-  /** What the check added to the samples, or guessed about them. */
+  /** The values that the check added to the samples, and the facts that it guessed. */
   readonly assumptions: readonly string[]
-  /** What the check could not verify without a server. */
+  /** The things that the check could not verify without a server. */
   readonly needsServer: readonly string[]
 }
 
@@ -99,7 +99,7 @@ export async function checkRecords(
   return results
 }
 
-/** Covers the topics of the sinks whose content no source has shown. */
+/** Runs generated rows through each sink topic for which no source produced usable records. */
 async function searchSinks(
   pipeline: Pipeline,
   sinks: readonly CheckedConnector[],
@@ -149,7 +149,7 @@ async function observe(
   return observations
 }
 
-/** The traces of the samples that have passed the connector and the topic of an entry. */
+/** Returns the traces of the sample runs that reached the entry's connector and topic. */
 function runsAt(
   runs: readonly SampleRun[],
   entry: SampleEntry,

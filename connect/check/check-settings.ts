@@ -1,4 +1,4 @@
-// Checks everything about a connector that needs no record.
+// Runs the checks of a connector that need no record.
 import type { ConnectorDefinition } from '../../src/real/connector-files/index.ts'
 import { simpleName } from '../plugins/plugins.ts'
 import {
@@ -49,7 +49,7 @@ export async function checkSettings(
   return runnable
 }
 
-/** Says for each plugin whose code was run. */
+/** Reports for each plugin whether the check used the user's jars or Kafkette's implementation. */
 function describeCoverage(connector: CheckedConnector): void {
   const { jars, findings, worker } = connector
   for (const { setting, plugin } of componentsOf(connector)) {

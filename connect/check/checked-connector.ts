@@ -35,7 +35,7 @@ export interface Component {
   readonly prefix: string
   /** Null if the class is missing from the settings, or is another kind of plugin. */
   readonly plugin: AnyPlugin | null
-  /** Without the prefix. */
+  /** The component's settings, without the prefix. */
   readonly settings: Properties
 }
 
@@ -52,15 +52,15 @@ export interface ResolvedConnector {
   readonly worker: OfflineWorker
   readonly findings: ConnectorFindings
   /**
-   * With the values of the references that could be resolved. The settings of an older Debezium
-   * are replaced by their current equivalents.
+   * The settings with references resolved where possible, and with those of an older Debezium
+   * release replaced by their current equivalents.
    */
   readonly properties: Properties
   /** Hides the connector's secrets in the message of a plugin. */
   readonly redactor: Redactor
   /** A stub for each class in the user's jars. */
   readonly jarPlugins: readonly AnyPlugin[]
-  /** By the setting that names the class. */
+  /** The validation result from the jars, keyed by the setting that names the class. */
   readonly jars: ReadonlyMap<string, JarResult>
 }
 
@@ -70,7 +70,7 @@ export interface CheckedConnector extends ResolvedConnector {
   readonly converters: Readonly<Record<ConverterName, CheckedConverter>>
   readonly transforms: readonly Aliased[]
   readonly predicates: readonly Aliased[]
-  /** Collects the classes that reject settings in Kafkette which their jars do not reject. */
+  /** Collects the classes for which the user's jars overrule a validation error of Kafkette's. */
   readonly overruled: Set<string>
 }
 
@@ -80,7 +80,7 @@ export async function resolveConnector(
   findings: ConnectorFindings,
 ): Promise<ResolvedConnector> {
   const { config, format } = definition
-  // The URL of `PUT /connectors/NAME/config` has the name.
+  // This format has no name in its body, because `PUT /connectors/NAME/config` has it in the URL.
   const submitted = format === 'config' ? { name: 'unnamed', ...config } : config
   const properties = await resolveOffline(worker.resolver, submitted)
 

@@ -60,7 +60,7 @@ export function checkReading(task: OfflineTask, written: TopicRecord, record: Co
   }
 }
 
-/** StringConverter is a common way to ignore a key, so this depends on what the sink writes. */
+/** Reports a key whose JSON syntax the sink stores. StringConverter is harmless on an unused key. */
 export function checkKeyUse(
   task: OfflineTask,
   storedKey: Buffer | null,
@@ -115,7 +115,7 @@ function differInRegistry(writer: CheckedConverter, reader: CheckedConverter): b
   return useRegistry && urlOf(writer) !== urlOf(reader)
 }
 
-/** Whether the converters of a source and a sink disagree, whatever the data is. */
+/** Whether the problem is a mismatch between a source's and a sink's converters, for any data. */
 export function concernsFormats(trace: RecordTrace, problem: Problem): boolean {
   return (
     isInSinkConverter(trace, problem) &&
@@ -128,7 +128,7 @@ export function isInSinkConverter({ connector }: RecordTrace, { step }: Problem)
   return connector.plugin.kind === 'sink' && step === SINK_CONVERTERS
 }
 
-/** Bytes can hold any format, and a string any JSON. */
+/** Whether the topic's format is unknown: bytes can hold any format, and a string can hold JSON. */
 export function hasUnknownContent(
   { connector, written }: RecordTrace,
   { setting }: Problem,

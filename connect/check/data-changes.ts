@@ -1,4 +1,4 @@
-// Finds the stages that change a field's value because of a default that few users know.
+// Reports converters and transforms that change a field's value because of a little-known default.
 import { Decimal } from '../api/data/logical.ts'
 import type { Schema } from '../api/data/schema.ts'
 import { isList, isStruct, type Value } from '../api/data/value.ts'
@@ -40,7 +40,7 @@ export function checkNulls(
   }
 }
 
-/** `writes` have no schema, so a reader cannot know the scale of a decimal. */
+/** Reports decimals written as Base64. `writes` have no schema, so a reader cannot know the scale. */
 export function checkDecimals(
   task: OfflineTask,
   stage: Component,
@@ -62,7 +62,7 @@ export function checkDecimals(
   }
 }
 
-/** Returns nothing if the plugin has none of the settings, or if the user has chosen a value. */
+/** Returns `name=value` for the first remedy that the plugin defines and the user has not set. */
 function findRemedy(
   { plugin, prefix, settings }: Component,
   remedies: Readonly<Record<string, string>>,

@@ -1,4 +1,4 @@
-// For a source whose record code cannot run here, the sample is the record that it emits.
+// Previews a source whose record code cannot run offline, by emitting the sample unchanged.
 import { splitList } from '../../src/base/split-list.ts'
 import { optionalSchema } from '../api/data/schema.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'

@@ -52,9 +52,9 @@ export interface FindingOptions {
 interface Details {
   readonly line?: number
   readonly suggestion?: string
-  /** False if the finding may be an error in production, so that it must never become a note. */
+  /** False if the problem may be an error in production. The finding then never becomes a note. */
   readonly isAllowable?: boolean
-  /** The connector does what was intended anyway, so this is no error even in strict mode. */
+  /** True if the connector works as intended anyway. The finding is then no error in strict mode. */
   readonly isHarmless?: boolean
 }
 
@@ -99,7 +99,7 @@ export class ConnectorFindings {
     return [...this.#all.values()].some(test)
   }
 
-  /** In the order of the file. */
+  /** Returns the findings in the order of their lines. */
   list(): readonly ConnectorFinding[] {
     return [...this.#all.values()].sort((a, b) => (a.line ?? 0) - (b.line ?? 0))
   }

@@ -1,4 +1,4 @@
-// Decides what a problem of a generated row says about the user's records.
+// Decides whether a problem with a generated row also applies to the user's real records.
 import { formatOf } from './converter-formats.ts'
 import { concernsFormats, hasUnknownContent, isInSinkConverter } from './converter-problems.ts'
 import { fieldNamesOf, toSample, type GeneratedRow } from './generated-rows.ts'
@@ -7,16 +7,16 @@ import { mentionedIn, type RecordObservation } from './record-findings.ts'
 import { compareAt, scopeOf, type SearchResult } from './row-search.ts'
 import { problemsOf, type Problem, type RecordTrace } from './trace-types.ts'
 
-/** These kinds of record have none of a row's fields. */
+/** These kinds of record contain no field of the row, so their problems do not depend on it. */
 const ROWLESS_KINDS = new Set(['heartbeat', 'schema change', 'signal', 'transaction metadata'])
 
 export interface GeneratedRun extends SearchResult {
   readonly entry: SampleEntry
-  /** Whether the entry's records are like the real ones, apart from their fields. */
+  /** Whether the generated records have the structure of real ones, apart from their fields. */
   readonly isRealistic: boolean
 }
 
-/** `sampleRuns` are those of the user's samples at the same entry, which are better evidence. */
+/** `sampleRuns` are the user's samples at the same entry. Their results override a generated row's. */
 export async function judgeGenerated(
   pipeline: Pipeline,
   run: GeneratedRun,
@@ -49,7 +49,7 @@ export async function judgeGenerated(
   return [...observations, ...(await compareFormats(pipeline, run))]
 }
 
-/** Whether a sink's source passes bytes on, so that the real format of the topic is not known. */
+/** Whether the sink reads a topic that a source wrote as raw bytes, whose format is unknown. */
 export function isOpaque({ connector, written }: RecordTrace): boolean {
   if (connector.plugin.kind === 'source' || written === null) return false
   return formatOf(written.source.converters['value.converter']) === 'bytes'
@@ -65,7 +65,7 @@ function evidenceOf(
   const varies = retyped?.some(({ traces }) => compareAt(trace, problem, traces) === 'differs')
   if (varies !== false && !concernsFormats(trace, problem)) return 'one row'
 
-  // The settings do not tell which fields the user's own code reads.
+  // A user's plugin may read fields that no setting names, which generated rows lack.
   const { userPlugins } = connector.worker
   const hasOwnCode = [...connector.transforms, ...Object.values(connector.converters)].some(
     ({ plugin }) => plugin !== null && userPlugins.includes(plugin),
@@ -73,7 +73,7 @@ function evidenceOf(
   if (hasOwnCode) return 'one row'
 
   if (isInSinkConverter(trace, problem)) {
-    // Without a source, the converter has rejected its own output.
+    // Without a source, the check wrote the record with the same converter that now rejects it.
     if (trace.written === null) return 'one row'
     return hasUnknownContent(trace, problem) ? 'most rows' : 'every row'
   }
@@ -82,13 +82,13 @@ function evidenceOf(
   if (isMain) return evidenceOfFailure(best.row, trace, problem)
   if (ROWLESS_KINDS.has(trace.kind)) return 'every row'
 
-  // If the row's own record has passed the step, the row has the fields that the step needs.
+  // If the main record passed this step, the row has the fields that the step needs.
   const main = best.traces.find((each) => each.connector === connector && each.isMain)
   const outcome = main === undefined ? 'ok' : (main.steps[problem.step]?.outcome ?? 'failed')
   return outcome === 'failed' ? 'one row' : 'every row'
 }
 
-/** For a step that has rejected every similar row with the same error. */
+/** Estimates how many real rows fail at a step that rejected every similar row with the same error. */
 function evidenceOfFailure(
   { fields, form }: GeneratedRow,
   trace: RecordTrace,
@@ -96,7 +96,7 @@ function evidenceOfFailure(
 ): RecordObservation['evidence'] {
   const { connector, steps, written } = trace
 
-  // The search may have got past an earlier step with a structure that no real record has.
+  // The search may have passed an earlier step only by using a structure that no real record has.
   const expectsEvents = connector.transforms.some(
     ({ plugin }) => plugin?.kind === 'transform' && plugin.whyIgnored,
   )
@@ -111,7 +111,7 @@ function evidenceOfFailure(
   return connector.plugin.kind === 'sink' && written === null ? 'one row' : 'most rows'
 }
 
-/** A row that stops at a source's transform can still show whether the converters agree. */
+/** Reruns a row that failed in a source's transform without that transform, to compare converters. */
 async function compareFormats(
   pipeline: Pipeline,
   { entry, best }: GeneratedRun,

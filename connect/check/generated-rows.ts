@@ -1,4 +1,4 @@
-// Rows for a check without a sample. Their fields are those that the settings mention.
+// Generates rows for a check without a sample. A row has the fields that the settings mention.
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { componentOf, type CheckedConnector, type Component } from './checked-connector.ts'
 import { DEFAULT_TIMESTAMP_MS, type SampleRecord } from './sample-records.ts'
@@ -7,13 +7,13 @@ const OWN_FIELD = 'sample_id'
 const MAX_FIELDS = 50
 const NAMES_FIELDS =
   /(?:^|\.)(?:fields?|columns?|projection\.list)(?:\.|$)|^(?:spec|name|renames|(?:in|ex)clude|(?:white|black)list)$/
-/** These settings have a mode or a pattern, or name a field that is added. */
+/** These settings name no input field: they hold a mode, a pattern or the name of an added field. */
 const NAMES_NO_INPUT =
   /\.(?:mode|format|regex|replacement|prefix|missing|timezone)$|^(?:add\.|column\.|key\.field\.|(?:static|topic|partition|offset)\.field$)/
 /** A wildcard or a piece of JSON is not a name, and Avro could not write a row that had it. */
 const PLAIN_NAME = /^[^*[\]{}"]+$/
 const TYPES = ['number', 'string', 'struct'] as const
-/** In a document, only a large number is a 64-bit integer. */
+/** A document infers a 64-bit integer only from a large number, so `long` is a separate type. */
 const FIELD_TYPES = [...TYPES, 'long'] as const
 
 type FieldType = (typeof FIELD_TYPES)[number]
@@ -28,7 +28,7 @@ export interface GeneratedRow {
 
 export interface Variant {
   readonly row: GeneratedRow
-  /** Only numbers and strings were exchanged, so another error shows that the types matter. */
+  /** True if only scalar types changed. A different error then shows that the types matter. */
   readonly isRetyped: boolean
 }
 
@@ -39,7 +39,7 @@ export const BARE_ROW: GeneratedRow = {
   hasHeaders: false,
 }
 
-/** The names that a connector or its transforms may look up. A surplus name does no harm. */
+/** Returns the field names that a connector or its transforms may read. Extra names are harmless. */
 export function fieldNamesOf(connector: CheckedConnector): readonly string[] {
   const names = [componentOf(connector, ''), ...connector.transforms, ...connector.predicates]
     .flatMap(fieldSettingsOf)
@@ -87,7 +87,7 @@ export function editedRows(row: GeneratedRow): readonly Variant[] {
   return fields.length > 2 ? [...edited, bare] : edited
 }
 
-/** The other records that a producer could make of the same fields. */
+/** Variants with the same fields, but another kind of key, other headers or a change event. */
 export function otherForms(row: GeneratedRow): readonly Variant[] {
   const rows: readonly GeneratedRow[] = [
     { ...row, hasStructKey: !row.hasStructKey },

@@ -27,9 +27,9 @@ interface Visit {
 }
 
 export interface SampleCoverage {
-  /** The traces cover every topic of the connector. */
+  /** Whether the traces cover every topic of the connector. */
   readonly hasAllTopics: boolean
-  /** No field that the settings name was left out of a generated row. */
+  /** Whether the generated rows have every field that the settings name. */
   readonly hasAllFields: boolean
   readonly hasOnlySamples: boolean
 }
@@ -61,7 +61,7 @@ export function checkFilters(
   }
 }
 
-/** A pattern for the topics of the connector's data. */
+/** Returns a pattern that matches every topic that the connector's records may have. */
 function possibleTopics(
   { plugin, properties }: CheckedConnector,
   traces: readonly RecordTrace[],
@@ -107,7 +107,7 @@ function checkTopicPatterns(
   if (isIdle && 'topic.regex' in transform.settings) report(`${transform.prefix}topic.regex`)
 }
 
-/** These transforms ignore a field that a record lacks, such as a column inside a change event. */
+/** Reports field names that no record has at its top level, which these transforms ignore. */
 function checkFields(
   { findings }: CheckedConnector,
   transform: Aliased,
@@ -122,7 +122,7 @@ function checkFields(
   for (const setting of FIELD_SETTINGS.get(name) ?? []) {
     const wanted = splitList(transform.settings[setting]).map((item) => item.replace(/\s*:.*/, ''))
     const missing = wanted.filter((field) => !fields.includes(field))
-    // A sample may leave some fields out, but it does not change their case.
+    // A sample may omit some fields, so we report a name only if all are missing or its case differs.
     const reported = missing.filter(
       (field) =>
         missing.length === wanted.length ||
@@ -161,7 +161,7 @@ function visitOf(trace: RecordTrace, { alias }: Aliased): Visit | null {
   return step === undefined || before === undefined ? null : { trace, before, step }
 }
 
-/** Whether the record fails before it has passed the transform. */
+/** Whether the record fails or becomes unchecked at or before the transform. */
 function stopsBy(trace: RecordTrace, transform: Aliased): boolean {
   const step = visitOf(trace, transform)?.step ?? trace.steps.at(-1)
   return step?.outcome === 'failed' || step?.outcome === 'unchecked'

@@ -38,7 +38,7 @@ export interface CheckOptions extends ProductionOptions {
   readonly strict?: boolean
   /** A worker's whole configuration. It replaces the KafkaConnect resources in the files. */
   readonly worker?: Properties
-  /** These override the settings of every worker. */
+  /** Settings that override those of every worker. */
   readonly workerOverrides?: Properties
   /** Settings that may be unknown, ignored or unchecked. `*` stands for any text. */
   readonly allowed?: readonly string[]

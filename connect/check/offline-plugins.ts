@@ -13,17 +13,17 @@ import {
   type CheckedConverter,
 } from './checked-connector.ts'
 
-/** These cannot fail, and cause no warning. */
+/** Converters that never fail or warn, for creating a transform in isolation. */
 export const NEUTRAL_CONVERTERS: Properties = {
   'key.converter': BYTE_ARRAY_CONVERTER,
   'value.converter': BYTE_ARRAY_CONVERTER,
   'header.converter': BYTE_ARRAY_CONVERTER,
 }
 
-/** A report shows the reference in such a setting, because its value may be a secret. */
+/** Transforms copy these values to records. They may be secrets, so they stay unresolved. */
 const COPIED_TO_RECORDS = /^transforms\..*\.(?:value|literal|secret|password)$/
 const REGISTRY_URL = 'schema.registry.url'
-/** With another value, a converter needs the schemas that the real registry has. */
+/** With other values, a converter would need the schemas in the real registry. */
 const EMPTY_REGISTRY: Properties = {
   'auto.register.schemas': 'true',
   'use.latest.version': 'false',
@@ -34,7 +34,7 @@ interface OfflineOptions {
   /** The name of the in-memory registry that replaces the real one. */
   readonly registry: string
   readonly warn: (message: string) => void
-  /** See `PluginContext`. */
+  /** See `PluginContext.omitsNotices`. */
   readonly omitsNotices?: boolean
 }
 
@@ -60,7 +60,7 @@ export function createOfflinePlugins(
   return createTaskPlugins(worker.config, config, plugins, context, context, context.warn)
 }
 
-/** A record has reached a converter or transform that could not be created. */
+/** Thrown when a record reaches a converter or transform that could not be created. */
 export class UnavailableError extends Error {}
 
 /** Creates the plugins one by one. Those that fail throw `UnavailableError` for every record. */

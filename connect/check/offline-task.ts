@@ -19,9 +19,9 @@ const NAME_LIST = /\.(?:(?:in|ex)clude\.list|(?:white|black)list)$/
 export class OfflineTask {
   readonly connector: CheckedConnector
   readonly plugins: TaskPlugins
-  /** Why a converter or transform could not be created. Records stop there. */
+  /** The reason why a converter or transform could not be created. Records stop at that plugin. */
   readonly failure: string | null = null
-  /** What the check has added to the user's samples, or has guessed about them. */
+  /** The values that the check added to the user's samples, and the facts that it guessed. */
   readonly assumptions = new Set<string>()
   readonly #registry: string
   source: SourcePreview
@@ -30,13 +30,13 @@ export class OfflineTask {
   hasPreview = false
   /** Whether the record code of a related connector runs instead. */
   isApproximated = false
-  /** Receives the problems. Until there is a trace, they concern the settings. */
+  /** The trace that receives reported problems. While it is null, problems concern the settings. */
   #trace: RecordTrace | null = null
 
   /** `registry` names an in-memory registry. */
   constructor(connector: CheckedConnector, registry: string) {
     const warn = (message: string): void => {
-      // Validation has reported the warnings about settings.
+      // Validation has already reported the warnings about settings.
       if (this.#trace !== null) this.report('doubtful', null, message)
     }
 
@@ -102,7 +102,7 @@ export class OfflineTask {
     return this.#trace
   }
 
-  /** The problem belongs to the step that is running. */
+  /** Adds a problem to the running step, or reports it against the settings if no step is running. */
   report(harm: Problem['harm'], setting: string | null, text: string): void {
     const message = this.connector.redactor.redact(text)
     if (this.#trace === null) reportSettingProblem(this.connector, harm, setting, message)
@@ -134,7 +134,7 @@ export class OfflineTask {
       .flatMap(({ approximation }) => approximation ?? [])
       .find(({ classes }) => classes.test(plugin.className))
 
-    // An error here says nothing about the real class.
+    // The preview belongs to a related connector, so its error says nothing about the real class.
     const preview = await similar?.preview(properties, context).catch(() => undefined)
     this.source = preview ?? this.source
     this.isApproximated = preview !== undefined
@@ -168,7 +168,7 @@ function reportStartFailure(connector: CheckedConnector, error: unknown): void {
   } else reportError(connector, 'task-fails', null, problemFromError(error))
 }
 
-/** For a problem that a preview finds without a record. */
+/** Reports a problem that a preview found before it received a record. */
 function reportSettingProblem(
   { findings, properties }: CheckedConnector,
   harm: Problem['harm'],

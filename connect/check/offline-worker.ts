@@ -11,7 +11,7 @@ import { ConfigResolver } from '../plugins/config-resolver.ts'
 import { Plugins } from '../plugins/plugins.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
-/** As in Kafka's connect-distributed.properties, and in Strimzi. */
+/** The defaults of Kafka's connect-distributed.properties, which Strimzi also uses. */
 const DEFAULTS: Properties = {
   'bootstrap.servers': 'offline:9092',
   'group.id': 'connect-cluster',
@@ -39,10 +39,10 @@ export interface OfflineWorker {
   /** The settings that the user supplied, without defaults. */
   readonly given: Properties
   readonly plugins: Plugins
-  /** Those from `plugin.path`, which are the same in production. */
+  /** The plugins from `plugin.path`. Production runs the same code. */
   readonly userPlugins: readonly AnyPlugin[]
   readonly distributed: DistributedChecks
-  /** Has only Kafka's own providers, because others may need the network. */
+  /** The resolver has only Kafka's own providers, because others may need the network. */
   readonly resolver: ConfigResolver
   /** The names in `config.providers`. Null if the worker's whole configuration is not known. */
   readonly providers: ReadonlySet<string> | null
@@ -52,7 +52,7 @@ export interface WorkerSettings {
   readonly properties: Properties
   /** Whether a setting that `properties` lacks is also unset in production. */
   readonly isComplete: boolean
-  /** Whether the files and variables of its config providers are those of this process. */
+  /** Whether the worker's config providers see the same files and variables as this process. */
   readonly isLocal: boolean
   readonly strict: boolean
 }

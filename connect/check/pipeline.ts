@@ -15,9 +15,9 @@ export interface SampleEntry extends PreviewInput {
 }
 
 export interface PipelineOptions {
-  /** Runs in one scope share their tasks, so a record meets the tables of the earlier ones. */
+  /** Runs in the same scope share tasks, so a sink keeps the tables that earlier records created. */
   readonly scope: string
-  /** A source's transform that fails passes the record on unchanged. */
+  /** If true, a record that fails in a source's transform continues unchanged. */
   readonly bypassesFailures?: boolean
   readonly isMainOnly?: boolean
   /** Limits the run to some kinds of record, and to some sinks. */

@@ -3,7 +3,7 @@ import { referencesIn } from '../../src/base/config-references.ts'
 
 /** A variable of envsubst, Helm or Jinja. `${topic}` and similar names belong to plugins. */
 const TEMPLATE = /\$\{[A-Z][A-Z\d_]*(?::?-[^}]*)?\}|^\$[A-Z][A-Z\d_]+$|\{\{[ .-][^{}]*\}\}/
-/** For a setting that has no default and rejects a number. */
+/** Candidate values for a setting that has no default and rejects a number. */
 const SUBSTITUTES = ['http://offline', 'mongodb://offline/?replicaSet=offline']
 
 /** Whether the value has a config provider reference or a template variable. */

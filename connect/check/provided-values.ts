@@ -1,16 +1,16 @@
-// Keeps the values of config providers out of a report. Records carry them to other connectors.
+// Keeps the values of config providers out of a report, even if a record carries them to a sink.
 import { ExactNumber } from '../../src/base/exact-json.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 import { splitList } from '../../src/base/split-list.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 
 const LOGIN_SETTING = /\.(?:password|user|username)$/
-/** The fields of a result that can quote a setting. */
+/** The fields of a result whose text can quote a setting. */
 const TEXT_FIELDS = new Set(['message', 'topic', 'schema', 'text', 'hex', 'name'])
-/** The fields whose own field names are data too. */
+/** The fields that hold record data, in which property names must be redacted too. */
 const DATA_FIELDS = new Set(['data', 'decoded'])
 
-/** Replaces each value with its reference. */
+/** Replaces each value that a config provider supplied with its `${provider:...}` reference. */
 export function hideProvidedValues<Result extends { readonly name: string | null }>(
   results: readonly Result[],
   connectors: readonly CheckedConnector[],
@@ -36,7 +36,7 @@ export function hideProvidedValues<Result extends { readonly name: string | null
 function createRedactor(connectors: readonly CheckedConnector[]): Redactor {
   const redactor = new Redactor()
   for (const { definition, properties } of connectors) {
-    // No record has a login, and replacing a word such as "postgres" everywhere would reveal it.
+    // Logins never appear in records, and redacting a common word such as "postgres" would reveal it.
     const settings = Object.entries(definition.config).filter(([name]) => !LOGIN_SETTING.test(name))
     redactor.addResolved(Object.fromEntries(settings), properties)
   }

@@ -1,4 +1,4 @@
-// Turns the problems of records into findings, whose severity follows the harm.
+// Turns the problems of traced records into findings, and chooses their severity.
 import { Struct } from '../api/data/struct.ts'
 import { CONVERTERS, type CheckedConnector } from './checked-connector.ts'
 import { describeConverters } from './converter-formats.ts'
@@ -7,7 +7,7 @@ import type { FindingKind } from './findings.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import type { Problem, RecordTrace } from './trace-types.ts'
 
-/** The value of such a setting does not change what a connector does with a record. */
+/** These settings do not change what a connector does with a record. */
 const CONNECTION_SETTING =
   /password|secret|credential|passphrase|private\.key|key\.id|token|user|host|port$|ur[li]\b|servers|connection\.string|ssl|sasl|auth|region|dbname|server\.id|slot\.name|^name$|tasks\.max|\.(?:ms|size)$/
 
@@ -35,7 +35,7 @@ export function reportObservations(observations: readonly RecordObservation[]): 
   }
 }
 
-/** Returns the first name that a plugin's message has as a whole word. */
+/** Returns the first of `names` that occurs in the problem's message as a whole word. */
 export function mentionedIn({ message }: Problem, names: readonly string[]): string | undefined {
   return names.find((name) => {
     const escaped = name.replaceAll(/\W/g, '\\$&')
@@ -54,7 +54,7 @@ const SEVERITY_ORDER: readonly FindingKind[] = [
 function kindOf({ trace, problem, evidence }: RecordObservation): FindingKind | null {
   const { harm, message } = problem
   const { isMain, isRare = false, connector, written } = trace
-  // The plugin has taken an unresolved value for a name.
+  // The plugin has treated an unresolved placeholder as a name, so the problem may not be real.
   if (hasUnknownSettings(connector) && hasPlaceholder(message)) return 'note'
   if (evidence === 'one row') return isMain && harm !== 'doubtful' ? 'note' : null
   if (isRare && !isMain) return harm === 'doubtful' ? null : 'note'
@@ -77,7 +77,7 @@ function hasUnknownSettings({ properties }: CheckedConnector): boolean {
   )
 }
 
-/** An error of the connector's own code points to the setting that it names, if the file has it. */
+/** Attributes a connector's own error to the setting that its message names, if the file has it. */
 function settingOf({ trace: { connector, steps }, problem }: RecordObservation): string | null {
   if (problem.setting !== 'connector.class') return problem.setting
 

@@ -1,4 +1,4 @@
-// Says which parts of a connector the records of a check did not exercise.
+// Reports the parts of a connector that no record of the check exercised.
 import { simpleName } from '../plugins/plugins.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import type { GeneratedRun } from './generated-problems.ts'
@@ -50,7 +50,7 @@ export function reportGaps(
   }
 }
 
-/** `runs` are those of one source. */
+/** Adds a note if no sink reads the topics of `source`. `runs` are that source's generated runs. */
 export function reportUnreadSource(
   pipeline: Pipeline,
   source: CheckedConnector,

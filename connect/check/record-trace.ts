@@ -209,7 +209,7 @@ export class RecordTracer {
       try {
         return withDecoded(view[side], await instance.toConnectData(stored.topic, stored[side]))
       } catch {
-        // A source's converter need not be able to read.
+        // Some converters can only write, so the report then shows the bytes without decoding them.
         return view[side]
       }
     }

@@ -29,7 +29,6 @@ export interface RecordView {
   readonly headers: readonly { readonly name: string; readonly value: DataView | null }[]
 }
 
-/** A record as it is in a topic. */
 export interface StoredRecord {
   readonly topic: string
   readonly partition: number | null
@@ -66,7 +65,7 @@ export function viewStored({
   }
 }
 
-/** Adds the data that binary bytes stand for. */
+/** Adds the decoded data to the view of a binary key or value. */
 export function withDecoded(view: DataView | null, data: SchemaAndValue): DataView | null {
   return view === null || !('hex' in view) ? view : { ...view, decoded: toJson(data) }
 }

@@ -8,13 +8,13 @@ import { javaProblem, javaSettings } from './java-rules.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import { isStub } from './stub-plugins.ts'
 
-/** These problems may not occur in production. */
+/** These problems come from Kafkette or from this machine, and may not occur in production. */
 const LIMITATIONS = new Set<ConfigProblemKind | undefined>([
   'unsupported',
   'missing-file',
   'unreadable-file',
 ])
-/** No driver accepts `jdbc:postgres:`. */
+/** Matches the URL of a database that Kafkette lacks. `jdbc:postgres:` is a typo, not a database. */
 const OTHER_DATABASE = /^jdbc:(?!postgres(?:ql)?:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
 const WORKER_PREFIX =
   /^(?:(?:producer|consumer|admin)\.override|topic\.creation|transforms|predicates)\./
@@ -45,7 +45,7 @@ export function reportError(
   else if (problem.kind === 'unknown-choice' && isJavaChoice(plugin, own, text)) {
     skip('does not implement this value')
   } else if (LIMITATIONS.has(problem.kind)) {
-    // The kind alone is no proof: a misspelled class name is unsupported too.
+    // A misspelled class name is `unsupported` too, so the kind does not prove a gap in Kafkette.
     const isUnimplemented =
       own in settings && !plugin.config.keys.has(own) && !isCommon(plugin, own)
     const isMissingFile = FILE_SETTING.test(own) && problem.kind === 'missing-file'
@@ -54,7 +54,7 @@ export function reportError(
   } else findings.add(kind, name, message)
 }
 
-/** Returns true if the user's jar decides about the setting. Reports a disagreement with the jar. */
+/** Returns true if the user's jar overrules Kafkette on this setting, and reports any disagreement. */
 function yieldsToJar(connector: CheckedConnector, name: string, problem: ConfigProblem): boolean {
   const { jars, findings, overruled } = connector
   const { plugin, prefix, setting, settings } =
@@ -118,7 +118,7 @@ function isCommon({ kind }: AnyPlugin, name: string): boolean {
     : name === 'type'
 }
 
-/** Whether the value is one of the Java plugin's choices, which Kafkette lacks. */
+/** Whether the Java plugin accepts this choice, although Kafkette does not implement it. */
 function isJavaChoice({ className }: AnyPlugin, name: string, text: string): boolean {
   const { type, valid = null } = javaSettings(className).keys.get(name) ?? {}
   return type === 'string' && valid !== null && javaProblem(className, name, text) === null

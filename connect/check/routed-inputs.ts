@@ -1,10 +1,10 @@
-// A source that names no tables and renames its topics shows its tables only through its sinks.
+// Infers the tables of a source that lists none and renames its topics, from its sinks' topics.
 import type { GeneratedRun } from './generated-problems.ts'
 import type { SampleEntry, Pipeline } from './pipeline.ts'
 import { searchRows } from './row-search.ts'
 import { outputsOf } from './sample-runs.ts'
 
-/** Returns a run for each topic that `runs` do not write, and that exactly one source can. */
+/** Returns a run for each topic that `runs` do not write and that exactly one source could write. */
 export async function searchRoutedInputs(
   pipeline: Pipeline,
   runs: readonly GeneratedRun[],
@@ -28,7 +28,7 @@ export async function searchRoutedInputs(
   return found
 }
 
-/** Assumes that the routers copy any table's name as they have copied that of the model. */
+/** Infers the input that is routed to `topic`, assuming the prefix and suffix that this run got. */
 export function guessEntry({ entry, best }: GeneratedRun, topic: string): SampleEntry | null {
   const [output = ''] = outputsOf(best.traces)
   const table = /[^.]*$/.exec(entry.topic)?.[0] ?? ''

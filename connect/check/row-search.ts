@@ -1,5 +1,5 @@
-// Without a sample, the user's fields are not known. This searches for a row that the pipeline
-// accepts, and finds the problems that no change to the row affects.
+// Without a sample, the user's fields are not known. This file searches for a row that the pipeline
+// accepts, so that the remaining problems are those that do not depend on the row.
 import type { CheckedConnector } from './checked-connector.ts'
 import { concernsFormats } from './converter-problems.ts'
 import {
@@ -30,7 +30,7 @@ export interface Attempt extends Variant {
 }
 
 export interface SearchResult {
-  /** The row that got furthest. */
+  /** The attempt whose row passed the most steps. */
   readonly best: Attempt
   /** The attempts with similar rows. Null if the search ended at its limit. */
   readonly others: readonly Attempt[] | null
@@ -38,7 +38,6 @@ export interface SearchResult {
   readonly hasAllFields: boolean
 }
 
-/** The row with which a search starts. */
 export function firstRowOf(connector: CheckedConnector): GeneratedRow {
   return withFields(BARE_ROW, fieldNamesOf(connector))
 }
@@ -63,7 +62,7 @@ class RowSearch {
     this.#entry = entry
   }
 
-  /** If a row takes the same path as in another table, so do its updates and deletes. */
+  /** Reuses another table's result if its row takes the same path here, which saves a full search. */
   async reuse(earlier: SearchResult): Promise<SearchResult | null> {
     if (earlier.best.traces.some(hasTopicSettings)) return null
 
@@ -98,7 +97,7 @@ class RowSearch {
     return { best, others: null, hasAllFields: false }
   }
 
-  /** Tries similar rows until one gets further. They run only where `start` has a problem. */
+  /** Tries similar rows until one passes more steps, running only the traces that have a problem. */
   async #vary(start: Attempt): Promise<{ better: Attempt | null; others: readonly Attempt[] }> {
     const open = findOpenTraces(start.traces)
     const isMainOnly = open.every(({ isMain }) => isMain)
@@ -130,17 +129,17 @@ class RowSearch {
     this.#runs += 1
 
     const run = this.#pipeline.run(this.#entry, toSample(row), { ...limits, scope: scopeOf(row) })
-    // A sink's converter may be unable to write the row, as Protobuf is for some names.
+    // A sink's converter may be unable to write the row. Protobuf, for example, rejects some names.
     return this.#entry.connector.plugin.kind === 'sink' ? run.catch(() => []) : run
   }
 }
 
-/** Rows have different schemas, which a table would not accept one after another. */
+/** Gives each row its own scope, because one table would not accept rows with different schemas. */
 export function scopeOf(row: GeneratedRow): string {
   return JSON.stringify(row)
 }
 
-/** What another run of the same entry did at the step of a problem. */
+/** Compares a problem with the outcome of the same step in another run of the same entry. */
 export function compareAt(
   trace: RecordTrace,
   problem: Problem,
@@ -158,7 +157,7 @@ export function compareAt(
   return hasProblem ? 'differs' : 'passes'
 }
 
-/** A sink's own sample stands for the same data as a source's insert. */
+/** Makes a sample given directly to a sink comparable with a source's insert. */
 function roleOf({ isMain, kind }: RecordKind): string {
   return isMain && kind !== 'tombstone' ? 'data' : kind
 }
@@ -181,7 +180,7 @@ function findOpenTraces(traces: readonly RecordTrace[]): readonly RecordTrace[] 
     .filter((trace) => !blocked.some((main) => followsFrom(trace, main)))
 }
 
-/** Whether another kind of record fails where the row's own record does. */
+/** Whether a derived record, such as a tombstone, fails at the same step as the main record. */
 function followsFrom(trace: RecordTrace, main: RecordTrace): boolean {
   return (
     !trace.isMain &&

@@ -19,7 +19,7 @@ import {
 import { isStub } from './stub-plugins.ts'
 
 export interface SourceInput extends PreviewSample {
-  /** The sample is not a row but a finished record: a tombstone or a change event. */
+  /** Whether the sample is a finished record, such as a tombstone or a change event, and not a row. */
   readonly isEmitted: boolean
 }
 
@@ -49,7 +49,7 @@ export function toPreviewSample(
     assume,
     isGenerated: sample.isGenerated,
     timestampMs: sample.timestampMs,
-    // A document may have no schema, as with an array of mixed types, and its source needs none.
+    // Conversion is lazy, because a document with a mixed array has no schema, and needs none.
     get key() {
       reportInference(key, 'key', assume)
       return (data.key ??= toData(key, schemaName(topic, 'key')))
@@ -75,7 +75,7 @@ export function withSampleMetadata(record: SourceRecord, sample: SampleRecord): 
   }
 }
 
-/** Resolves to the sample as a producer would write it for this sink. Rejects if it is invalid. */
+/** Serializes the sample as a producer would for this sink. Rejects if the sample is invalid. */
 export async function serializeSample(
   task: OfflineTask,
   sample: SampleRecord,
@@ -104,7 +104,7 @@ export async function serializeSample(
   return { ...sample, topic, key: await bytesOf('key'), value: await bytesOf('value'), headers }
 }
 
-/** A name that Avro and Protobuf accept. */
+/** Returns a schema name that Avro and Protobuf accept. */
 function schemaName(topic: string, side: RecordSide): string {
   const name = topic.replaceAll(/[^\w.]/g, '_').replaceAll(/(?<=^|\.)(?=[\d.]|$)/g, '_')
   return side === 'key' ? `${name}.Key` : name

@@ -24,7 +24,7 @@ const FIELDS = new Set(['topic', 'partition', 'timestamp', 'key', 'value', 'head
 const MAX_SAMPLES = 100
 const MAX_DEPTH = 64
 const MAX_DATE_MS = 8.64e15
-/** 2024-01-01T00:00Z, as in `startConnector`. */
+/** 2024-01-01T00:00Z, which `startConnector` also uses. */
 export const DEFAULT_TIMESTAMP_MS = 1_704_067_200_000
 
 export interface SampleRecord {
@@ -71,7 +71,7 @@ function sampleOf(json: Json): SampleRecord {
   return { topic, partition, timestampMs: timestamp, key, value, headers: Object.entries(headers) }
 }
 
-/** Throws `ConfigError` for what looks like a record with a misspelled field. */
+/** Throws `ConfigError` if the object looks like a record with a misspelled field. */
 function isRecord(json: JsonObject): boolean {
   const names = Object.keys(json)
   const other = names.find((name) => !FIELDS.has(name))
@@ -100,7 +100,7 @@ export function toData(json: Json, name: string): SchemaAndValue {
     return jsonToData(schemaFromJson(json.schema ?? null, false), json.payload ?? null, false)
   if (!isChangeEvent(json))
     return jsonToData(inferSchema([json], name, 0).with({ optional: false }), json, false)
-  // Both states of a row have one schema, even if one of them is null.
+  // `before` and `after` share one schema, even if one of them is null.
   const row = inferSchema([json.before ?? null, json.after ?? null], `${name}.Value`, 0)
   const event = { before: null, after: null, ...json }
   const fields = inferSchema([event], name, 0).fields.map((field) =>
@@ -109,7 +109,7 @@ export function toData(json: Json, name: string): SchemaAndValue {
   return jsonToData(new Schema('STRUCT', { name: `${name}.Envelope`, fields }), event, false)
 }
 
-/** Reports what `toData` adds to the key or value of a user's sample. */
+/** Reports the schema that `toData` infers for the key or value of a user's sample. */
 export function reportInference(json: Json, side: string, assume: Assume | undefined): void {
   if (json === null || (isJsonObject(json) && hasSchema(json))) return
 

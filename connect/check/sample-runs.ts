@@ -39,7 +39,7 @@ export async function runSamples(
       if (!isOfAnother) own.push(await runSample(pipeline, source, topic, sample))
     }
 
-    // A sink that has a source gets only what the source has written.
+    // A sink that is fed by a source gets the sample only through that source.
     const outputs = [...fed, ...own.flatMap(({ traces }) => outputsOf(traces))]
     const linked = new Set(outputs.flatMap((topic) => pipeline.readersOf(topic)))
     const isTaken = own.some(({ traces }) => traces.length > 0)
@@ -54,7 +54,7 @@ export async function runSamples(
   return runs
 }
 
-/** The topics that a source's rows go to, or were going to when they stopped. */
+/** Returns the topic that each main record of a source had in its last step. */
 export function outputsOf(traces: readonly RecordTrace[]): readonly string[] {
   return traces
     .filter(({ connector, isMain }) => isMain && connector.plugin.kind === 'source')

@@ -1,4 +1,4 @@
-// Decides whether it matters that a setting has no effect. Without evidence, it does.
+// Decides whether an ignored setting is harmless. A setting counts as harmful unless a rule applies.
 import { splitList } from '../../src/base/split-list.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
@@ -9,12 +9,12 @@ import {
   type Replacement,
 } from './debezium/migrations.ts'
 
-/** These cannot change which data arrives where, in which form, or who can read it. */
+/** These settings cannot change which data arrives where, its format, or who can read it. */
 const INERT = [
   // Tuning
   /(?:^|[._])(?:timeout|backoff|threads|retries|attempts|linger)(?:$|[._])/,
   /(?:^|\.)(?:(?:batch|buffer|fetch|queue|chunk|cache|pool)\.size|poll\.interval|connection\.pool|metric\.tags|metrics\.enabled)\b/,
-  // Notes for readers, and licenses
+  // Comments and licenses
   /^(?:_|\/\/)?(?:comment|description)\d*$|^\/\/$|^confluent\.(?:license|topic)\b/,
   // A worker's own settings
   /^(?:internal\.(?:key|value)\.converter|offset\.flush|plugin\.path|rest\.port)\b/,
@@ -22,7 +22,7 @@ const INERT = [
   /^(?:type\.name|auto\.create\.indices\.at\.start)$/,
   // The partitioner of a storage sink now chooses this class.
   /^schema\.generator\.class$/,
-  // Debezium now finds these out by itself.
+  // Debezium now detects these values itself.
   /^mongodb\.(?:members\.auto\.discover|connection\.mode|task\.id)$/,
   /^(?:database\.server\.id\.offset|gtid\.new\.channel\.position|snapshot\.new\.tables)$/,
 ]
@@ -30,7 +30,7 @@ const INERT = [
 const OF_MYSQL =
   /^(?:database\.history|schema\.history\.internal|schema\.refresh|database\.server\.id|include\.schema\.(?:changes|comments)|table\.ignore\.builtin|snapshot\.mode\.configuration\.based\.snapshot\.(?:on\.)?schema)\b/
 const WITHOUT_HISTORY = /^io\.debezium\.connector\.(?:postgresql|mongodb)\.\w+$/
-/** Their successors have other uses too, so it is not enough that the successor is set. */
+/** The replacements of these settings have other uses too, so their values must be compared. */
 const ADDS_DATA = /^(?:add\.source\.fields|operation\.header|truncate\.handling\.mode)$/
 const EXCLUDES = /(?:blacklist|exclude\.list)$/
 const INCLUDES = /(?:whitelist|include\.list)$/
@@ -44,12 +44,12 @@ export function isInert(name: string): boolean {
   return !isFilter(name) && INERT.some((pattern) => pattern.test(name))
 }
 
-/** Whether the name suggests that the setting withholds data. */
+/** Whether the name is that of an include or exclude list. */
 export function isFilter(name: string): boolean {
   return EXCLUDES.test(name) || INCLUDES.test(name)
 }
 
-/** Continues a sentence which says that the setting has no effect. */
+/** Returns a clause to append to the message that the setting has no effect. */
 export function consequenceOf(name: string): string {
   return isFilter(name) ? ', so the data that it should withhold is published' : ''
 }
@@ -82,12 +82,12 @@ export function isHarmless(owner: Owner, name: string): boolean {
 /** Whether a setting has this value, explicitly or by default. */
 export function hasValue({ plugin, settings }: Owner, name: string, text: string): boolean {
   const key = plugin?.config.keys.get(name) ?? connectorSettings.common.keys.get(name)
-  // Kafkette's transforms have no default here, because they also read the older settings.
+  // Kafkette's transforms declare no default for DELETE_MODE, because they also read older settings.
   const fallback = name === DELETE_MODE ? 'tombstone' : key?.defaultValue?.toString()
   return isSameValue(settings[name] ?? fallback, text)
 }
 
-/** Another setting has taken over. A filter must still withhold all that the unread one would. */
+/** Whether a replacement covers an ignored setting. A filter must exclude at least the same data. */
 export function isSuperseded(name: string, unread: string, actual: string): boolean {
   const isSubset = (part: string, whole: string): boolean =>
     splitList(part).every((each) => splitList(whole).includes(each))

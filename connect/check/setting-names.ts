@@ -67,7 +67,7 @@ function reportIgnored(connector: CheckedConnector, name: string, reason: string
   })
 }
 
-/** Returns false if the user's jars leave the name to Kafkette's knowledge of the plugin. */
+/** Returns false if the jar cannot judge the name, so that Kafkette's own definitions must. */
 function checkNameInJar(connector: CheckedConnector, component: Component, name: string): boolean {
   const { plugin, prefix, setting, settings } = component
   const { jars, findings } = connector
@@ -154,7 +154,7 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
   } else reportUnknown(connector, name, simpleName(plugin.className), suggestion)
 }
 
-/** Also considers a missing or misspelled prefix. */
+/** Returns the setting that was probably meant, even if its prefix is missing or misspelled. */
 function intendedName(
   connector: CheckedConnector,
   name: string,
@@ -295,7 +295,7 @@ function reportUnknown(
   })
 }
 
-/** Reports the warnings that the plugin would log, except about the names that a jar has `decided`. */
+/** Reports the warnings that the plugin would log, except for the settings in `decided`. */
 function reportNotices(
   { worker, findings, redactor }: CheckedConnector,
   component: Component,

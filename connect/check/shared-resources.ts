@@ -20,7 +20,7 @@ export function checkClaims(tasks: readonly OfflineTask[]): void {
       const { name, path, line } = owner.definition
       if (owner === connector) continue
 
-      // Files with one name are versions of one connector, which do not run together.
+      // Files with the same connector name are versions of one connector, and never run together.
       const isVersion = name !== '' && name === connector.definition.name
       // Each file may get another value for the same template variable.
       const isCertain =

@@ -30,7 +30,7 @@ export function topicsOf({
   return exampleMatches(pattern).map((topic) => ({ topic, isAssumed: true }))
 }
 
-/** The worker accepts a subscription that no topic can satisfy. */
+/** Reports a subscription that no topic can match, which the worker would accept. */
 export function checkSubscription({ properties, findings, redactor }: CheckedConnector): void {
   const pattern = (properties['topics.regex'] ?? '').trim()
   if (

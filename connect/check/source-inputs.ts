@@ -8,7 +8,7 @@ import { guessEntry, searchRoutedInputs } from './routed-inputs.ts'
 import { firstRowOf, scopeOf, searchRows } from './row-search.ts'
 import { outputsOf } from './sample-runs.ts'
 
-/** A topic of `topics` that a source is known to write is not taken for an assumed input. */
+/** Runs listed inputs first, so that their topics are not also attributed to an assumed input. */
 export async function searchSources(
   pipeline: Pipeline,
   sources: readonly CheckedConnector[],
@@ -41,7 +41,7 @@ export async function searchSources(
     pending.push({ task, inputs })
   }
 
-  // A router that adds a suffix explains a topic better than a table with that suffix does.
+  // Sources with routers go first: a topic's suffix more likely comes from a router than a table.
   pending.sort((a, b) => Number(hasRouter(b.task)) - Number(hasRouter(a.task)))
   for (const { task, inputs } of pending) {
     const free = inputs.filter(({ topic, isAssumed }) => {

@@ -1,4 +1,5 @@
-// A stub accepts every setting, so that the rest of its connector can still be validated.
+// A stub replaces a plugin class that Kafkette lacks. It accepts every setting, so that the rest of
+// its connector can still be validated.
 import { distance } from 'fastest-levenshtein'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { ConnectError } from '../api/errors.ts'
@@ -15,13 +16,12 @@ const CLASS_NAME = /^[\p{L}_][\p{L}\d_$]*(?:\.[\p{L}\d_$]+)*$/u
 const COMPLETE_PACKAGES =
   /^org\.apache\.kafka\.connect\.(?:transforms|json|storage|converters|file|mirror)\./
 
-/** A setting that names a plugin class. */
 export interface ClassSetting {
   readonly name: string
   readonly className: string
   readonly kind: JarClass['kind']
   readonly prefix: string
-  /** Without the prefix. */
+  /** The plugin's settings, without the prefix. */
   readonly settings: Properties
   readonly isInherited?: boolean
 }
@@ -44,7 +44,7 @@ export function addJarPlugins(
 ): Plugins {
   if (stubs.length === 0) return plugins
   const kept = listAll(plugins).filter(({ className }) => !overruled.has(className))
-  // Of a converter that is listed as a header converter too, the first entry must win.
+  // A converter may also be listed as a header converter, and its first entry must win.
   return new Plugins([...kept, ...stubs].toReversed())
 }
 

@@ -1,4 +1,4 @@
-// Finds the date patterns and time units that Kafka's transforms accept, but that give a wrong time.
+// Reports date patterns and time units that Kafka's transforms accept but that give a wrong time.
 import { isMap, isStruct, type Value } from '../api/data/value.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import type { Component } from './checked-connector.ts'

@@ -8,7 +8,7 @@ export interface TraceStep {
   readonly stage: 'input' | 'converter' | 'transform' | 'connector'
   /** The alias and class of a transform, or the classes of the converters. */
   readonly name: string
-  /** `skipped`: a predicate bypassed the transform. Only that and `ok` are followed by a step. */
+  /** `skipped`: a predicate bypassed the transform. Only `ok` and `skipped` have a next step. */
   readonly outcome: 'ok' | 'skipped' | 'dropped' | 'failed' | 'unchecked'
   /** In the first step: the kind of record, such as `insert` or `heartbeat`. */
   readonly kind?: string
@@ -23,12 +23,11 @@ export interface TraceStep {
 export interface RecordTraceStep extends Omit<TraceStep, 'record' | 'kind'> {
   readonly record?: ConnectRecord
   readonly view?: () => RecordView | Promise<RecordView>
-  /** The alias of a transform. */
   readonly alias?: string
 }
 
 export interface Problem {
-  /** The index of the step that showed it. */
+  /** The index of the step at which the problem occurred. */
   readonly step: number
   /** `tolerated`: the record is lost or dead-lettered. `corrupts`: the task does not notice. */
   readonly harm: Harm | 'tolerated' | 'corrupts'
@@ -37,14 +36,14 @@ export interface Problem {
 }
 
 export interface RecordKind extends Omit<PreviewRecord, 'record'> {
-  /** Whether this is the sample's own record, instead of one such as its tombstone. */
+  /** True for the sample's own record, and false for a derived record such as its tombstone. */
   readonly isMain: boolean
 }
 
 /** A record that a source has written to a topic. */
 export interface TopicRecord {
   readonly source: CheckedConnector
-  /** As the converters received it. */
+  /** The record before the source's converters serialized it. */
   readonly record: ConnectRecord
   readonly stored: StoredRecord
 }
@@ -58,7 +57,7 @@ export interface RecordTrace extends RecordKind {
   written: TopicRecord | null
 }
 
-/** Later problems of a trace follow from this one. */
+/** Returns the first problem that stops or corrupts the record. Later problems follow from it. */
 export function firstError({ problems }: RecordTrace): Problem | undefined {
   return problems.find(({ harm }) => harm !== 'doubtful' && harm !== 'exposes')
 }

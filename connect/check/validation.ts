@@ -26,7 +26,7 @@ const NUMBER_TYPE = /^(?:int|short|long)$/
 
 export async function validate(connector: CheckedConnector): Promise<void> {
   const { plugin, properties } = connector
-  // The worker stops at the first override of the wrong type, so these are checked one by one.
+  // The worker stops at the first override of the wrong type, so we check overrides one by one.
   const usable = Object.entries(properties).filter(
     ([name, text]) => checkOverride(connector, name, text) && !isUnknownNumber(plugin, name, text),
   )
@@ -54,7 +54,7 @@ export async function validate(connector: CheckedConnector): Promise<void> {
 
 type Entries = readonly (readonly [name: string, text: string])[]
 
-/** Further errors of a setting follow from its first, as in "null is not a valid value". */
+/** Keeps only each setting's first error. Later ones, such as "null is not valid", follow from it. */
 async function findErrors(
   { worker, plugins }: CheckedConnector,
   settings: Entries,
@@ -125,7 +125,7 @@ function checkJavaRules(
   }
 }
 
-/** Such a setting is validated with its default, so that it hides no error in a combination. */
+/** An unresolved number is validated with its default, so that combinations are still checked. */
 function isUnknownNumber({ config }: AnyPlugin, name: string, text: string): boolean {
   const { type = '', defaultValue } = config.keys.get(name) ?? {}
   return NUMBER_TYPE.test(type) && defaultValue !== undefined && hasPlaceholder(text)
@@ -217,7 +217,7 @@ function checkTopicCreation(connector: CheckedConnector): void {
   }
 }
 
-/** Creates one converter or transform. `changes` to the connector's settings remove the others. */
+/** Creates one converter or transform. `changes` must remove the others from the settings. */
 function instantiate(connector: CheckedConnector, component: Component, changes: Properties): void {
   const { setting, prefix, plugin, settings } = component
   const { findings, predicates, redactor } = connector

@@ -24,7 +24,6 @@ export function isUnknownHost(error: unknown): boolean {
   return hasDriverCode(error, 'ENOTFOUND') || (isError(error) && isUnknownHost(error.cause))
 }
 
-/** Whether an error from Node or a driver has one of the codes. */
 export function hasDriverCode(error: unknown, ...codes: readonly string[]): boolean {
   return isError(error) && 'code' in error && codes.includes(String(error.code))
 }

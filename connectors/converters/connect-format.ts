@@ -40,7 +40,7 @@ export function withDataErrors(format: ConnectFormat): ConnectFormat {
   }
 }
 
-/** Has fixed parameters, because it runs for every record. */
+/** This function has fixed parameters instead of a rest array, because it runs for every record. */
 function guard<First, Second, Result>(
   action: (first: First, second: Second) => Result,
 ): (first: First, second?: Second) => Result {

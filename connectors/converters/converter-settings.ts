@@ -102,7 +102,7 @@ export const COMMON_SETTINGS = {
 
 export type CommonSettings = ValuesOf<typeof COMMON_SETTINGS>
 
-/** Ignoring these would change the bytes, the schema or the encryption. Each has its safe values. */
+/** Ignoring these settings would change the bytes, schema or encryption. Each has safe values. */
 const REJECTED: Readonly<Record<string, RegExp>> = {
   'rule.executors': /^$/,
   'use.schema.guid': /^$/,
@@ -111,7 +111,7 @@ const REJECTED: Readonly<Record<string, RegExp>> = {
   'key.schema.id.serializer': /^$|\.PrefixSchemaIdSerializer$/,
   'value.schema.id.serializer': /^$|\.PrefixSchemaIdSerializer$/,
 }
-/** The worker uses these. */
+/** The worker passes these settings to every converter. */
 const WORKER_SETTINGS = new Set(['converter.type', 'plugin.version'])
 
 /** Throws a `ConfigError` that has a `setting`. */

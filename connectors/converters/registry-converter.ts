@@ -24,9 +24,9 @@ export class RegistryConverter implements AsyncConverter {
   readonly #load: (signal: AbortSignal) => Promise<SchemaResolver>
   readonly #closed = new AbortController()
   #resolver: Promise<SchemaResolver> | null = null
-  /** Has one key for each distinct schema. */
+  /** The map has one key for each distinct schema. */
   readonly #writers = new Map<Schema | null, Writers>()
-  /** Also has the schemas that are equal to a key of `#writers`. */
+  /** This map also finds the schemas that are equal to a key of `#writers`, but not identical. */
   #writersByObject = new WeakMap<Schema, Writers>()
   /** By topic and schema ID. */
   readonly #readers = new Map<string, Map<number, ReadValue>>()

@@ -38,7 +38,7 @@ export interface SchemaResolverOptions {
 export interface Writer {
   readonly write: WriteValue
   readonly prefix: Buffer
-  /** On the monotonic clock. It is finite only with `latest.cache.ttl.sec`. */
+  /** The expiry on the monotonic clock. It is finite only with `latest.cache.ttl.sec`. */
   readonly expiryMs: number
 }
 

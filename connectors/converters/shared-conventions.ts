@@ -8,7 +8,6 @@ export const PRECISION = 'connect.decimal.precision'
 export interface ConnectEnum {
   /** Empty if the enum comes from JSON Schema. */
   readonly name: string
-  /** Each symbol with the value of its parameter. */
   readonly symbols: readonly (readonly [symbol: string, value: string])[]
 }
 

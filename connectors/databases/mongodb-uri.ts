@@ -29,7 +29,7 @@ const MECHANISMS = ['SCRAM-SHA-1', 'SCRAM-SHA-256', 'MONGODB-X509', 'PLAIN']
 
 export interface MongoUri {
   readonly scheme: string
-  /** Sorted, as in Java. */
+  /** The hosts are sorted, as in Java's driver. */
   readonly hosts: readonly string[]
   /** The equivalent connection string for Node's driver. It contains the password. */
   readonly driverUri: string

@@ -11,7 +11,6 @@ import {
 /** Returns a random integer in [0, limit). */
 export type RandomInt = (limit: number) => number
 
-/** The inputs for generating one record. */
 export interface GeneratorInput {
   /** The zero-based index of the record. */
   readonly iteration: number
@@ -33,7 +32,6 @@ export interface RecordGenerator {
   readonly generate: (input: GeneratorInput) => Struct
 }
 
-/** A predefined record generator. */
 interface Quickstart {
   readonly schema: Schema
   /** The field that is also used as the key. */

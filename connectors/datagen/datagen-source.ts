@@ -185,7 +185,7 @@ function toRecord(
   })
 }
 
-/** The connector has no input, so a record of its own takes the place of a sample. */
+/** The connector has no input, so the preview generates a record instead of using a sample. */
 async function createPreview(properties: Properties): Promise<SourcePreview> {
   const config = CONFIG.parse(properties)
   const generator = await loadGenerator(properties)

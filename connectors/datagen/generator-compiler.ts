@@ -42,7 +42,7 @@ export interface GeneratorContext {
 }
 
 export interface ValueGenerator {
-  /** About the size of the largest value in bytes. */
+  /** The approximate size of the largest value, in bytes. */
   readonly cost: number
   /** Writes a random value in Avro's binary encoding. */
   readonly write: (context: GeneratorContext) => void

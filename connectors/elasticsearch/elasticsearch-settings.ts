@@ -26,7 +26,7 @@ const SETTINGS = {
     default: 180_000,
     valid: '[1000,...,604800000]',
   },
-  // Not a boolean, because only strict mode rejects other text.
+  // The type is not boolean, because only strict mode rejects other text.
   'flush.synchronously': {
     type: 'string',
     default: 'false',

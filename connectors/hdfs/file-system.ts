@@ -18,8 +18,8 @@ export interface FileSystem {
   makeDirectory(directory: string): Promise<void>
   /** Also creates the parents. */
   write(path: string, data: SpooledFile): Promise<void>
-  /** Atomic, and replaces the target. Returns false if the source or the target's parent is missing. */
+  /** Replaces the target atomically. Returns false if the source or the target's parent is missing. */
   rename(source: string, target: string): Promise<boolean>
-  /** Recursive. The path need not exist. */
+  /** Removes the path recursively. The path need not exist. */
   remove(path: string): Promise<void>
 }

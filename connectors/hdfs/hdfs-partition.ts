@@ -79,7 +79,7 @@ export class HdfsPartition implements PartitionStore {
   }
 
   async #claim(): Promise<Marker> {
-    // Listed first, because a batch that appears after the claim belongs to a later owner.
+    // We list the batches before the claim, because any later batch belongs to a later owner.
     const abandoned = await this.#files.list(this.#stagingDirectory)
     const previous = await this.#findMarker()
     const offset = previous.offset >= 0 ? previous.offset : await this.#findOffsetInFileNames()

@@ -28,7 +28,7 @@ export class Database {
   readonly calendar: SqlCalendar
   readonly dialect: Dialect
   readonly #values: ConnectionValues
-  /** 0 for none. */
+  /** The query timeout, or 0 for none. */
   readonly #timeoutMs: number
   #session: Session | null = null
   #connection = new AbortController()

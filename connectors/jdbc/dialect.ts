@@ -8,7 +8,6 @@ export const UNSET_SCALE = -127
 /** A value in a result. Exact numbers and dates are text, unless the database stores them otherwise. */
 export type Cell = null | boolean | number | bigint | string | Buffer
 export type SqlRow = readonly Cell[]
-/** A value to write. */
 export type Parameter = Cell | Decimal | readonly Parameter[]
 
 export type ValueType = Exclude<SchemaType, 'ARRAY' | 'MAP' | 'STRUCT'> | TemporalType | 'DECIMAL'
@@ -20,7 +19,7 @@ export interface TableId {
 }
 
 export interface ListedTable extends TableId {
-  /** As in `table.types`. */
+  /** The table's type, as `table.types` spells it. */
   readonly type: string
 }
 
@@ -67,7 +66,7 @@ export interface SqlCursor {
 
 /** A column that a sink writes to. */
 export interface WrittenColumn {
-  /** Quoted. */
+  /** The quoted name. */
   readonly name: string
   readonly type: ValueType
   /** The column's type in the database. */
@@ -79,7 +78,7 @@ export interface WrittenColumn {
 /** Each row has the keys first, and then the values. */
 export interface WriteStatement {
   readonly kind: 'insert' | 'upsert' | 'update' | 'delete'
-  /** Quoted and qualified. */
+  /** The quoted and qualified name. */
   readonly table: string
   readonly keys: readonly WrittenColumn[]
   readonly values: readonly WrittenColumn[]
@@ -121,7 +120,7 @@ export abstract class Dialect<Target = unknown> {
   abstract readonly schemaSetting: 'schema.pattern' | 'catalog.pattern' | null
   abstract readonly hasArrays: boolean
   abstract readonly hasTemporalTypes: boolean
-  /** Private, so that inspecting a dialect does not print the password. */
+  /** The field is private, so that inspecting a dialect does not print the password. */
   readonly #target: Target
   protected readonly calendar: SqlCalendar
 

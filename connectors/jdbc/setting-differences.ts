@@ -1,4 +1,4 @@
-// Finds the settings that work here, and that Confluent's connector or its driver rejects or reads otherwise.
+// Finds settings that work here, but that Confluent's connector rejects or reads differently.
 import {
   strictModeProblem,
   type PluginMode,

@@ -84,7 +84,7 @@ export function implementedClass<Name extends string>(
   )
 }
 
-/** A setting that names one of MongoDB's connector's classes. The default is the first of `names`. */
+/** A setting that names a class of MongoDB's connector. The default is the first of `names`. */
 export function classSetting(
   prefix: string,
   names: readonly [string, ...string[]],
@@ -174,7 +174,7 @@ export function connectionWarnings(values: ConnectionValues): string[] {
   ]
 }
 
-/** Reads an `errors.*` setting, which its `mongo.errors.*` twin replaces for the connector. */
+/** Reads an `errors.*` setting. The matching `mongo.errors.*` setting overrides it. */
 export function errorSetting(properties: Properties, name: string): string {
   return (properties[`mongo.errors.${name}`] ?? properties[`errors.${name}`] ?? '').trim()
 }

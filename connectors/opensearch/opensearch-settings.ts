@@ -94,7 +94,7 @@ export type OpenSearchValues = ValuesOf<typeof SETTINGS>
 export const openSearchSettings = new ConnectorSettings({
   javaPlugin: "Aiven's OpenSearch sink 4.0.1",
   settings: SETTINGS,
-  // Aiven added these after that release.
+  // Aiven added these settings after release 4.0.1.
   removed: { 'existing.resource.type': null, [RESOURCE_MAPPING]: null },
   ineffective: [
     {

@@ -180,7 +180,7 @@ class S3Bucket implements Bucket {
     }
   }
 
-  /** Has no `cause`, because the SDK's errors can include the signed request. */
+  /** The result has no `cause`, because the SDK's errors can include the signed request. */
   #describe(action: string, error: unknown, advice = ''): ConnectError {
     const message = `Cannot ${action} S3 bucket "${this.#name}": ${explain(error)} ${advice}`
     return new (isRetriable(error) ? RetriableConnectError : ConnectError)(message.trim())

@@ -33,7 +33,7 @@ export const INDIRECT_MAPPING =
 const OTHER_PRODUCT =
   "The server is OpenSearch, which works here, but Confluent's Elasticsearch sink accepts only Elasticsearch"
 
-/** The server, or a preview's stub for it. */
+/** The index operations of a server, or of the stub that a preview uses. */
 export interface Indices {
   ensureIndex(name: string): void | Promise<void>
   /** Called if the first record, which should give the mapping, has no value and no schema. */
@@ -59,7 +59,7 @@ export class IndexAdmin implements Indices {
     // The status is not checked, because a user who may only write gets 403.
     const about = parseBody(await this.#client.request('GET', '/'))
     const version = about?.version as { distribution?: string } | undefined
-    // Only a warning, because tests often use OpenSearch in place of Elasticsearch.
+    // This is only a warning, because tests often use OpenSearch in place of Elasticsearch.
     if (version?.distribution === 'opensearch' && followsConfluent(this.#options, this.#context)) {
       warnOnce(this.#context, OTHER_PRODUCT)
     }
@@ -136,7 +136,7 @@ export class IndexAdmin implements Indices {
 
   async #create(kind: string, api: string, name: string, body?: string): Promise<void> {
     const response = await this.#client.request('PUT', `${api}/${encodeURIComponent(name)}`, body)
-    // Another task may have been first.
+    // Another task may have created it first.
     if (response.status === 200 || alreadyExists(response)) return
     throw this.#client.rejection(`create the ${kind} "${name}"`, response)
   }

@@ -21,7 +21,7 @@ interface Decision {
   readonly failure: Error | null
 }
 
-/** The default of a `behavior.on.*` setting is `fail`, but only an explicit one beats tolerance. */
+/** `behavior.on.*` defaults to `fail`, but only an explicit `fail` overrides `errors.tolerance`. */
 export function errorPolicyOf(properties: Properties, name: string): ErrorPolicy {
   return (properties[name]?.trim().toLowerCase() ?? 'unset') as ErrorPolicy
 }

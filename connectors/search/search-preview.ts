@@ -24,7 +24,7 @@ import { RecordPlanner } from './record-planner.ts'
 import { alwaysSkips, RejectedRecords, REPORTED_WITHOUT_TOLERANCE } from './rejected-records.ts'
 import type { ErrorHandling, SearchSinkOptions } from './sink-options.ts'
 
-/** These may be placeholders or name files, and do not affect a record. */
+/** These settings may be placeholders or name files, and do not affect a record. */
 const CONNECTION_SETTING = /^(?:connection|elastic|proxy|kerberos|aws)\./
 
 /** Creates a preview for the connector whose settings `readOptions` understands. */
@@ -51,7 +51,7 @@ class PreviewRejections extends RejectedRecords {
   }
 }
 
-/** Stands in for a server on which the indices are new. */
+/** Simulates a server on which the indices are new. */
 class SearchPreview implements SinkPreview, Indices {
   readonly needsServer = ['the login', 'existing mappings', 'index templates']
   readonly needsSample: boolean

@@ -17,7 +17,6 @@ export interface ErrorHandling {
 }
 
 export interface DataStreamOptions {
-  /** The timestamp field. */
   readonly field: string
   /** Returns the document with its timestamp field. Throws `DataError`. */
   addTimestamp(document: string, record: SinkRecord): string

@@ -5,7 +5,7 @@ import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { requireDrivers } from '../common/drivers.ts'
 import type { AccountUrl } from './login.ts'
 
-/** Without these, importing the driver contacts cloud metadata services and loads native code. */
+/** Without these variables, the driver contacts cloud metadata services and loads native code. */
 const DRIVER_VARIABLES = {
   SNOWFLAKE_DISABLE_PLATFORM_DETECTION: 'true',
   SNOWFLAKE_DISABLE_MINICORE: 'true',

@@ -203,7 +203,7 @@ class SnowflakeSink {
     this.#remove(table, (_row, index) => index < rows.length)
   }
 
-  /** Waits for the dead letter queue, because a restart skips the record once later ones are in. */
+  /** Waits for the dead letter queue, because a restart skips the record once later rows are stored. */
   async #reject(table: string, record: SinkRecord, { message }: Error): Promise<void> {
     const source = `offset ${record.offset} of ${partitionKeyOf(record)}`
     const error = new DataError(`The table ${table} rejected ${source}: ${message}`)

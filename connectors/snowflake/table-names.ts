@@ -23,7 +23,7 @@ interface Mapping {
   readonly isQuoted: boolean
 }
 
-/** Applies `snowflake.topic2table.map` and the rules for deriving table names of Snowflake's connector. */
+/** Applies `snowflake.topic2table.map`, and derives other table names as Snowflake's connector does. */
 export class TableNames {
   /** Returns the quoted name of a topic's table. Throws `DataError` if the name is invalid. */
   readonly tableOf = cacheByName((topic) => this.#resolve(topic).map(quote).join('.'))

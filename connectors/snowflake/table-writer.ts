@@ -66,7 +66,7 @@ export class TableWriter {
       const isInvalid = error instanceof SnowflakeError && INVALID_VALUE.test(error.failure.code)
       throw isInvalid ? new DataError(error.message) : error
     })
-    // This comes last because it locks the offsets table until the commit.
+    // The offsets advance last, because that locks the offsets table until the commit.
     await this.#advance(table, stored, last)
     await this.#session.execute('COMMIT')
     // Snowflake rolls back an idle transaction that blocks others, and COMMIT succeeds without one.
@@ -97,7 +97,7 @@ export class TableWriter {
     return stored
   }
 
-  /** Returns the columns. Looks first, so that an existing table needs no CREATE privilege. */
+  /** Returns the columns. It checks for the table first, so an existing one needs no CREATE privilege. */
   async #ensureTable(table: string, definition: string): Promise<readonly SnowflakeRow[]> {
     try {
       return await this.#session.execute(`DESCRIBE TABLE ${table}`)

@@ -36,7 +36,7 @@ export interface Overlap {
 
 /** Names the files of one Kafka partition. */
 export interface FileNames {
-  /** Without the extension. */
+  /** Returns the path without the extension. */
   pathOf(file: FinishedFile): string
   /** Throws `DataError` if the store cannot have a file in this directory. */
   checkDirectory(directory: string): void

@@ -1,6 +1,6 @@
 import { DataError } from '../../connect/api/index.ts'
 
-/** A bad record that fails the task of the Java connector even if the connector has a dead letter queue. */
+/** A bad record that fails the Java connector's task even if it has a dead letter queue. */
 export class UnreportedError extends DataError {
   override readonly name: string = 'DataError'
 }

@@ -74,7 +74,6 @@ export type ResourceTypeName = Exclude<keyof typeof AclResourceType, 'UNKNOWN' |
 
 const CONFIGS = ['DESCRIBE_CONFIGS', 'ALTER_CONFIGS'] as const
 
-/** The operations that apply to each resource type. */
 export const SUPPORTED_OPERATIONS: Readonly<Record<ResourceTypeName, readonly OperationName[]>> = {
   TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', ...CONFIGS],
   GROUP: ['READ', 'DELETE', 'DESCRIBE', ...CONFIGS],
@@ -93,7 +92,6 @@ export function impliesOperation(granted: number, needed: number): boolean {
   return granted === READ || granted === WRITE || granted === DELETE || granted === ALTER
 }
 
-/** Whether the ACL's resource pattern covers this resource name. */
 export function coversResource({ patternType, resourceName }: AclBinding, name: string): boolean {
   if (patternType === AclPatternType.PREFIXED) return name.startsWith(resourceName)
   return resourceName === name || resourceName === ACL_WILDCARD

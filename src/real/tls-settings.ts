@@ -26,7 +26,7 @@ interface StoreSource {
 const IDENTIFICATION = 'ssl.endpoint.identification.algorithm'
 const STORE_TYPES = ['JKS', 'PKCS12', 'PEM']
 
-/** The settings that select Java implementations, with the values that Node's TLS can stand in for. */
+/** The settings that select Java implementations, with the values that Node's TLS can replace. */
 const JAVA_CHOICES: Readonly<Record<string, readonly string[]>> = {
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'ssl.provider': ['SunJSSE'],

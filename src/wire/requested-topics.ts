@@ -26,7 +26,6 @@ export function requestedTopics(schema: Pick<Field, 'fields'>, request: unknown)
   return topics
 }
 
-/** Whether a request with this schema can name a topic. */
 export function canNameTopics(schema: Pick<Field, 'fields'>): boolean {
   return collector(schema.fields) !== NOTHING
 }

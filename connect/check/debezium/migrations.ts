@@ -1,5 +1,5 @@
-// The current form of the settings that older releases of Debezium read. The jars show when a
-// setting was removed, but not what replaced it.
+// Maps the settings of older Debezium releases to their current form. The jars show when a setting
+// was removed, but not what replaced it.
 import type { Properties } from '../../api/plugin-types.ts'
 
 export const DELETE_MODE = 'delete.tombstone.handling.mode'

@@ -52,7 +52,7 @@ export function applyRelease(
   return { ...connector, properties, jars }
 }
 
-/** A transform without a version has that of the connector's other Debezium plugins. */
+/** A transform without a version takes the version of the connector's other Debezium plugins. */
 function productionRelease(
   { jars, findings }: ResolvedConnector,
   setting: string,
@@ -71,7 +71,7 @@ function productionRelease(
   return release
 }
 
-/** Returns the release whose facts apply, or null if production does not have the plugin. */
+/** Returns the release to check against, or null if production does not have the plugin. */
 function selectRelease(
   { findings, jars }: ResolvedConnector,
   { name, className }: ClassSetting,

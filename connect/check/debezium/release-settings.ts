@@ -34,7 +34,7 @@ export interface ReleaseContext {
   readonly redactor: Redactor
 }
 
-/** Also reports what later releases change. */
+/** Returns the equivalent current settings, and reports the changes in later releases. */
 export function toCurrentSettings(context: ReleaseContext): Properties {
   return new Conversion(context).run()
 }
@@ -42,7 +42,7 @@ export function toCurrentSettings(context: ReleaseContext): Properties {
 class Conversion {
   readonly #context: ReleaseContext
   readonly #current: Record<string, string>
-  /** The older setting that each converted one comes from. */
+  /** Maps each converted setting to the older setting that it came from. */
   readonly #origins = new Map<string, string>()
 
   constructor(context: ReleaseContext) {
@@ -152,7 +152,7 @@ class Conversion {
     this.#add('note', name, message)
   }
 
-  /** These changes do not show as a new default of one setting. */
+  /** Preserves the behavior of older releases that no single setting's default describes. */
   #keepImplicitBehavior(): void {
     const { settings, plugin, prefix } = this.#context
     if (this.#factsOf('delete.handling.mode') !== null && !(DELETE_MODE in this.#current)) {

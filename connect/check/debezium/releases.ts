@@ -5,7 +5,7 @@ import type { PluginChanges, SettingFacts } from './setting-facts.ts'
 
 /** The settings under these prefixes go to Kafka clients and other stores, which define them. */
 const PASSED_ON = /^(?:database\.history|schema\.history\.internal)(?=\.)/
-/** The releases that read a setting differ from those whose jars declare it. */
+/** The settings that some releases read without declaring them, or declare without reading them. */
 const READ_BY: Readonly<Record<string, { readonly from: string; readonly until?: string }>> = {
   'column.propagate.source.type': { from: '1.0' },
   'datatype.propagate.source.type': { from: '1.1' },

@@ -3,7 +3,7 @@ export interface SettingFacts {
   /** Absent for the types that accept any text. */
   readonly type?: 'boolean' | 'int' | 'long'
   readonly default?: string
-  /** In lower case. */
+  /** The valid values, in lower case. */
   readonly choices?: readonly string[]
   /** The choices for each entry of a list. */
   readonly entries?: readonly string[]

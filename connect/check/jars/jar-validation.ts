@@ -25,7 +25,7 @@ export async function validateWithJars(
   const index = new Plugins(jarPlugins)
   const properties = { ...connector.properties }
 
-  // A message of one plugin may quote the password of another, so all are described first.
+  // All plugins are described first, because one plugin's message may quote another's password.
   const validations: JarValidation[] = []
   for (const use of classSettings(properties, connector.worker)) {
     const found = index.lookUp(kindsOf(use), use.className)
@@ -63,7 +63,7 @@ class JarValidation {
   readonly #connector: ResolvedConnector
   readonly #jars: PluginJars
   readonly #settings: Properties
-  /** The settings whose values are not known. */
+  /** The settings whose values are unresolved placeholders. */
   readonly #open: readonly string[]
   #plugin: Described | null = null
 
@@ -140,7 +140,7 @@ class JarValidation {
     )
     if (outcome.kind === 'returned') return this.#reportResult(outcome.result, unparsable, open)
 
-    // These errors do not depend on why the validator did not finish. It may waive a required setting.
+    // These errors hold even if the validator did not finish, but it may waive a required setting.
     const reported = outcome.kind === 'blocked' ? outcome.result : undefined
     const certain = unparsable.filter(
       ({ setting }) =>

@@ -1,4 +1,4 @@
-// The check's view of the user's jars. fixture/connect/java implements it with a JVM.
+// The interface to the user's jars. fixture/connect/java implements it with a JVM.
 import type { AnyPlugin, Properties } from '../../api/plugin-types.ts'
 
 export interface JarClass {
@@ -22,7 +22,7 @@ export interface JarProblem {
 export type JarOutcome<Result> =
   | { readonly kind: 'returned'; readonly result: Result }
   | { readonly kind: 'threw'; readonly message: string }
-  /** An operation is a phrase such as "connect to db:5432". Its failure may have changed the result. */
+  /** The plugin could not do operations such as "connect to db:5432", which may change the result. */
   | { readonly kind: 'blocked'; readonly operations: readonly string[]; readonly result?: Result }
   /** The outcome says nothing about production, as after a timeout. */
   | { readonly kind: 'unknown'; readonly reason: string }

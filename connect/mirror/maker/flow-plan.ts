@@ -18,7 +18,6 @@ import type { FactorUse } from './cluster-probe.ts'
 import { connectorConfig, workerConfig, type ConnectorName } from './flow-configs.ts'
 import { flowName, isTrue, unlessInvalid, type ClusterPair } from './flows.ts'
 
-/** What a flow needs from one of its clusters. */
 export interface ClusterNeeds {
   readonly admin: Properties
   readonly factors: readonly FactorUse[]

@@ -138,7 +138,7 @@ export class AvroSchemaBuilder {
     if (schema.defaultValue !== null || schema.isOptional) {
       field.default = this.#default(schema, schema.defaultValue)
     }
-    // A second use of a named type is only a name, so its field carries the parameters.
+    // A second use of a named type is only a reference, so its field carries the parameters.
     const isReference = isRepeated && (schema.type !== 'BYTES' || fixedSizeOf(schema) !== null)
     const hasParameters = isReference && this.#settings['connect.meta.data']
     return hasParameters ? { ...field, ...this.#parameters(schema) } : field

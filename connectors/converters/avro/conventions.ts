@@ -1,4 +1,5 @@
-// The names by which Confluent's AvroData carries each side's details through the other.
+// The property names with which Confluent's AvroData stores Avro details in Connect schemas, and
+// the reverse.
 import {
   DATE_NAME,
   DECIMAL_NAME,

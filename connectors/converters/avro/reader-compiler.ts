@@ -62,7 +62,7 @@ interface Shape {
   readonly bind: (schema: Schema) => Read
 }
 
-/** Where a type is used. */
+/** The context in which a type is used. */
 interface Usage {
   readonly isOptional?: boolean
   readonly version?: number | null
@@ -157,7 +157,7 @@ export class ReaderCompiler {
     } catch (error) {
       if (!(error instanceof KafketteError || error instanceof DeeperValueError)) throw error
     }
-    // Finding that a default is invalid may be expensive too.
+    // An invalid default can also be expensive to check, so it counts against the size limit.
     this.#grow(bytes === null ? 500 : bytes.length / 10)
     return value
   }

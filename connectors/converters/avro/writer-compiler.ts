@@ -52,7 +52,7 @@ interface FieldWriter {
 /** Compiles a Connect schema and an Avro type into closures that write Connect values as bytes. */
 export class WriterCompiler {
   readonly #settings: AvroSettings
-  /** Also keeps failures, so that trying the branches of nested unions stays polynomial. */
+  /** The cache also keeps failures, so that trying the branches of nested unions stays polynomial. */
   readonly #compiled = new Map<Schema, Map<BranchType, WriteAvro | ValueError>>()
 
   constructor(settings: AvroSettings) {
@@ -136,7 +136,7 @@ export class WriterCompiler {
       branch.fields.size === schema.fields.length &&
       schema.fields.every((field) => branch.fields.has(scrubName(field.name, this.#settings)))
     const hasType = isFixed ? branch.type === 'fixed' : natural === branch.type
-    // From the most important criterion to the least.
+    // The criteria are ordered from most to least important.
     const criteria = [!used.has(branch), hasName, hasFields, hasType, branch.type !== 'float']
     return criteria.reduce((rank, isMet) => 2 * rank + Number(isMet), 1)
   }

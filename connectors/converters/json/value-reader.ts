@@ -52,7 +52,7 @@ export class ValueReader {
   read(schema: Schema, json: JsonValue | undefined, path: string): Value {
     if (json === null || json === undefined) return this.#readNull(schema, json, path)
     if (isUnion(schema)) {
-      // Trying a branch loses nothing.
+      // Trying a branch must not report data loss, because its result is discarded.
       const [field] = tolerateLoss(() => findBranch(schema, json))
       if (field === null) throw mismatch('a value of one of the union types', json, path)
       return new Struct(schema).put(field.name, this.read(field.schema, json, path))

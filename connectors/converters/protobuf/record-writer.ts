@@ -26,7 +26,7 @@ import { logicalMessageOf } from './logical-types.ts'
 import { entryFieldsOf, wrappedFieldOf } from './message-shapes.ts'
 import type { ProtobufSettings } from './protobuf-settings.ts'
 
-/** Takes a value that is not null. */
+/** The value must not be null. */
 type Write = (value: Value) => WireValue
 /** Stores a value that is not null in the enclosing message. */
 type Assign = (value: Value, values: WireMessage) => void

@@ -1,4 +1,4 @@
-// Stands in for the server in the aggregation stages that select events and move their fields.
+// Simulates the aggregation stages that select events and move their fields.
 import {
   documentOf,
   isDocument,

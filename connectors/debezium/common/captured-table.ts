@@ -29,7 +29,7 @@ export interface CapturedColumn<Raw> extends ColumnDescription {
   /** Null omits the column from records. */
   readonly type: ColumnType<Raw> | null
   readonly isOptional: boolean
-  /** Already converted to match the type's schema. Null if there is none. */
+  /** The column's default, converted to match the type's schema. Null if there is none. */
   readonly defaultValue: Value
 }
 
@@ -249,7 +249,7 @@ export class TableCompiler {
     return type.rewrite === undefined ? value : type.rewrite(value)
   }
 
-  /** For a value that Debezium leaves null, which a required field without a default rejects. */
+  /** Replaces a value that Debezium leaves null, which a required field without a default rejects. */
   #substitute<Raw>({ schema, missing, description }: FieldReader<Raw>, kind: string): Value {
     if (schema.isOptional || schema.defaultValue !== null) return missing
     const subject = `${kind} value of the NOT NULL column ${description}`

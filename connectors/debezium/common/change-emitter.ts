@@ -102,7 +102,7 @@ export class ChangeEmitter {
   /** The entries that an incremental snapshot and the Kafka signal channel add to every offset. */
   progress: SourceMap | null = null
   signalPosition: SourceMap | null = null
-  /** Sees the records of each change before they are queued. */
+  /** Called with the records of each change before they are queued. */
   onChange: ((tableId: string, messages: readonly UnpositionedRecord[]) => void) | null = null
   readonly #values: CaptureValues
   readonly #context: SourceTaskContext

@@ -82,7 +82,7 @@ export class ColumnRules {
 /** A setting that truncates, masks or hashes columns. */
 interface RuleSetting {
   readonly name: string
-  /** The name without its salt, for messages. */
+  /** The setting's name without its salt, for messages. */
   readonly setting: string
   readonly list: string
   readonly isMask: boolean

@@ -21,7 +21,6 @@ export interface DebeziumComponent {
   readonly options: Properties
 }
 
-/** The settings of each built-in class. */
 export type BuiltIns = ReadonlyMap<string, ConnectorSettings<SettingTable>>
 
 export const COMPONENT_SETTINGS = {

@@ -33,7 +33,7 @@ const OVERRIDES = 'snapshot.select.statement.overrides'
 
 /** A preview reports every problem. A task only warns of exposed data. */
 export class FilterChecker {
-  /** Those of the namespace and of the table. */
+  /** The name filters of the namespace and of the table. */
   readonly levels: readonly NameLevel[]
   readonly #values: SharedValues
   readonly #properties: Properties
@@ -85,7 +85,7 @@ export class FilterChecker {
     this.#report(problems)
     if (problems.some(({ harm }) => harm === 'fails')) return
 
-    // The column lists do not apply to these.
+    // The column include and exclude lists do not apply to the columns in these lists.
     const others = this.#otherLists(tableLists).filter(({ patterns }) => patterns.length > 0)
     if (others.length > 0) {
       const all = filterProblems(this.levels, others, qualifiers)

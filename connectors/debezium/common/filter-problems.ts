@@ -108,7 +108,7 @@ function isHarmful(
   if (harm === 'fails')
     return working.length === 0 && all.every((each) => each.kind !== 'overqualified')
 
-  // Some lists have several spellings of one name.
+  // A list may have several spellings of one name, of which only one has to match.
   const hasTwin = working.some(
     (each) => each.endsWith(`.${pattern}`) || pattern.endsWith(`.${each}`),
   )

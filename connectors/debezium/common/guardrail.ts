@@ -8,7 +8,7 @@ import {
 } from '../../../connect/api/index.ts'
 import { DEBEZIUM } from './java-validation.ts'
 
-/** Both are strings, because only strict mode rejects an invalid value. */
+/** Both settings are strings, because only strict mode rejects an invalid value. */
 export const GUARDRAIL_SETTINGS = {
   'guardrail.collections.max': {
     type: 'string',

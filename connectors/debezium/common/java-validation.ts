@@ -5,10 +5,10 @@ export const DEBEZIUM = 'Debezium 3.7.1'
 
 /** What Debezium requires of some settings, if they are present. */
 export interface JavaRule {
-  /** Separated by white space. */
+  /** The setting names, separated by white space. */
   readonly names: string
   readonly accepts: (text: string) => boolean
-  /** Follows "but needs". */
+  /** The text that follows "but needs" in the error message. */
   readonly expected: string
 }
 

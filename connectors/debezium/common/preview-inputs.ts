@@ -12,7 +12,7 @@ export interface PreviewTableName {
 
 export interface TableFilters {
   readonly values: CaptureValues
-  /** Those of the namespace and of the table. */
+  /** The name filters of the namespace and of the table. */
   readonly levels: readonly NameLevel[]
   readonly defaultNamespace: string
   captures(namespace: string, name: string): boolean

@@ -23,7 +23,7 @@ const KINDS: Readonly<Record<string, Pick<PreviewRecord, 'disabledBy' | 'isRare'
   'key change': { isRare: true },
 }
 
-/** Stands in for the worker, and labels the records that a task's emitter queues. */
+/** Replaces the worker in a preview, and labels the records that a task's emitter queues. */
 export class PreviewRecorder {
   readonly context: SourceTaskContext & PreviewContext
   readonly emitter: ChangeEmitter
@@ -45,7 +45,7 @@ export class PreviewRecorder {
     this.emitter = new ChangeEmitter(connector, values, this.context, () => FIXED_ID)
   }
 
-  /** Sets the clock, and discards what a sample that failed has left behind. */
+  /** Sets the clock, and discards the records that a failed sample left in the queue. */
   restart(timestampMs: number): void {
     this.timestampMs = timestampMs
     this.emitter.reset()

@@ -15,7 +15,7 @@ import { tableFromSample, type SampleColumn, type SampleTable } from './sample-t
 import type { SharedValues } from './shared-settings.ts'
 import { columnsNamedBy } from './filter-checker.ts'
 
-/** Stands in for a database server. Its methods queue records on the recorder's emitter. */
+/** A simulated database server. Its methods queue records on the recorder's emitter. */
 export interface PreviewDatabase extends TableFilters {
   readonly values: SharedValues
   readonly readsRows: boolean
@@ -125,7 +125,7 @@ async function recordsOf(
     ...reads,
     ...updates,
     ...deletes,
-    // The delete and the tombstone of the old key add nothing new.
+    // A key change also emits a delete and a tombstone, which the preview already has.
     ...keyChanges.filter(({ record }) =>
       record.headers.some(({ key }) => key === '__debezium.oldkey'),
     ),

@@ -17,7 +17,7 @@ import { bytesOfInteger } from '../../../src/base/numbers.ts'
 
 /** Maps a database type to Connect data. `Raw` is the form in which values arrive. */
 export interface ColumnType<Raw> {
-  /** Required and without a default. The table applies the column's own attributes. */
+  /** The schema is required and has no default. The table applies the column's own attributes. */
   readonly schema: Schema
   /** The result is not validated, so it must match `schema` or be null. May throw. */
   readonly convert: (raw: Raw) => Value

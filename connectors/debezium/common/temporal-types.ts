@@ -12,7 +12,7 @@ import { isInt64 } from '../../../src/base/int64.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { semanticSchema, type ColumnType } from './semantic-types.ts'
 
-/** A date and time without a zone. Two numbers are exact for every year, unlike one. */
+/** A date and time without a zone. A single number could not hold every year exactly. */
 export interface DateTime {
   /** Days since 1970-01-01. */
   readonly days: number

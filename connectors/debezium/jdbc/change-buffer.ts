@@ -15,7 +15,7 @@ import type { TargetTable } from './target-tables.ts'
 export class ChangeBuffer {
   table: TargetTable
   readonly #reduces: boolean
-  /** By key if the buffer reduces, and otherwise by position. */
+  /** The changes by key if `use.reduction.buffer` is set, and otherwise by position. */
   readonly #changes = new Map<string | number, KeyedChange>()
   #latest: KeyedChange | null = null
 

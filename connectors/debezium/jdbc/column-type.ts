@@ -1,4 +1,4 @@
-// What the type mappings of PostgreSQL and MySQL share.
+// The parts that the type mappings of PostgreSQL and MySQL share.
 import {
   DataError,
   Decimal,

@@ -52,7 +52,7 @@ const PRIMITIVES: Readonly<Partial<Record<SchemaType, string>>> = {
   FLOAT64: 'float(53)',
   BOOLEAN: 'boolean',
 }
-/** The range of TIMESTAMP stands in for PostgreSQL's infinite timestamps. */
+/** MySQL has no infinite timestamps, so they become the limits of TIMESTAMP. */
 const INFINITIES = new Map<Value, string>([
   ['infinity', '2038-01-19T03:14:07Z'],
   ['-infinity', '1970-01-01T00:00:01Z'],

@@ -238,7 +238,7 @@ function connectionProblems(values: SinkValues): SettingProblem[] {
   return [{ name: 'hibernate.dialect', message }]
 }
 
-/** Debezium finds these when its task starts. */
+/** Debezium reports these problems only when its task starts. */
 function modeProblems(values: SinkValues, properties: Properties): SettingProblem[] {
   const problems: SettingProblem[] = []
   if (values['insert.mode'].toLowerCase() === 'upsert' && !('primary.key.mode' in properties)) {

@@ -31,7 +31,6 @@ const PLAIN_NAME = /^[\p{L}_][\p{L}\p{Nd}_]*$/u
 type TableContext = PluginContext & Pick<TaskContext, 'nowMs'>
 
 export interface TargetTable {
-  /** As it is written in SQL. */
   readonly sqlName: string
   /** The type name of each column. */
   readonly columns: ReadonlyMap<string, string>

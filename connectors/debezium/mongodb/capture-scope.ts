@@ -18,7 +18,7 @@ export class MongoCaptureScope {
   /** The database and the collection that `capture.scope` limits the task to, if any. */
   readonly target: readonly [database?: string, collection?: string]
   readonly includesDatabase: NameFilter
-  /** It is captured regardless of the include and exclude lists. */
+  /** The signal collection is captured regardless of the include and exclude lists. */
   readonly signalCollection: readonly [string, string] | null
   /** The IDs of the collections that have had a record. */
   readonly published = new Set<string>()

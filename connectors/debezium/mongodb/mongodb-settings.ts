@@ -32,7 +32,7 @@ export const URI = 'mongodb.connection.string'
 export const FILTER_OVERRIDES = 'snapshot.collection.filter.overrides'
 
 const FIELD_PATH = String.raw`[*|\w\s-]+(?:\.[*|\w-]+){2,}`
-/** Debezium does not validate these, and uses the first choice instead of an unknown value. */
+/** Debezium does not validate these settings, and replaces an unknown value with the first choice. */
 const LENIENT_CHOICES = {
   'capture.mode.full.update.type': ['lookup', 'post_image'],
   'capture.scope': ['deployment', 'database', 'collection'],
@@ -333,7 +333,7 @@ function captureProblems(values: MongoValues, properties: Properties): SettingPr
   return problems
 }
 
-/** Debezium's validation rejects these, or fails on them. */
+/** Debezium's validation rejects these values, or throws on them. */
 function formatProblems(properties: Properties): SettingProblem[] {
   const { 'topic.prefix': prefix = '', 'custom.metric.tags': tags = '' } = properties
   const hasWholeLogin = 'mongodb.user' in properties === 'mongodb.password' in properties

@@ -59,7 +59,7 @@ export class BinlogStream {
   #gtids: GtidSet | null
   #completedGtids: string | null
   #gtid: string | null = null
-  /** Unlike `#gtid`, these outlast their transaction. */
+  /** Unlike `#gtid`, these fields keep their values after the transaction ends. */
   #lastGtid: string | null = null
   #lastEvent: Pick<BinlogEvent, 'serverId' | 'file' | 'position' | 'end'>
   #commitMicros = 0
@@ -143,7 +143,7 @@ export class BinlogStream {
     }
   }
 
-  /** Without this, DDL could not be applied until a row event had caused a recovery. */
+  /** Recovers the definitions at the start, or DDL could not be applied until a row event did so. */
   async #recoverCatalog(from: DumpStart): Promise<void> {
     const scope = this.#scope
     // From the oldest binlog file, CREATE TABLE IF NOT EXISTS must be published as a new table.

@@ -36,7 +36,7 @@ export class MysqlCaptureScope {
   readonly source: SourceBlock
   readonly compiler: TableCompiler
   readonly filters: FilterChecker
-  /** It is captured regardless of the include and exclude lists. */
+  /** The signal table is captured regardless of the include and exclude lists. */
   readonly signalTable: readonly [string, string] | null
   readonly #includesDatabase: NameFilter
   readonly #converters: ColumnConverters

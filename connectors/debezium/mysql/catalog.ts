@@ -6,7 +6,7 @@ import type { MysqlColumnType } from './column-types.ts'
 export interface Column {
   readonly name: string
   readonly type: MysqlColumnType
-  /** As in Debezium's schema change events, such as `INT UNSIGNED`. */
+  /** The type as Debezium's schema change events spell it, such as `INT UNSIGNED`. */
   readonly typeName: string
   readonly isUnsigned: boolean
   readonly isOptional: boolean
@@ -30,7 +30,7 @@ export interface Literal {
   /** No DDL has the kind `verbatim`. It is a literal as Debezium reads it. */
   readonly kind: 'text' | 'hex' | 'bits' | 'now' | 'verbatim'
   readonly text: string
-  /** The text that Debezium cuts out of the DDL, if that differs from `text`. */
+  /** The text that Debezium extracts from the DDL, if that differs from `text`. */
   readonly verbatim?: string
 }
 
@@ -178,7 +178,7 @@ export class Catalog {
   }
 }
 
-/** As in `CapturedTable.id`. */
+/** Returns the name in the form of `CapturedTable.id`. */
 export function qualifiedName({ database, name }: TableName): string {
   return `${database}.${name}`
 }

@@ -6,7 +6,7 @@ export type TextDecoding = (bytes: Buffer, start: number, end: number) => string
 type Mapping = ReadonlyMap<number, string>
 
 const UTF8: TextDecoding = (bytes, start, end) => bytes.toString('utf8', start, end)
-/** Node's decoders only approximate these, so columns use the server's own mapping. */
+/** Node's decoders only approximate these character sets, so columns use the server's own mapping. */
 const APPROXIMATE_LABELS: ReadonlyMap<string, string> = new Map([
   ['big5', 'big5'],
   ['cp932', 'shift_jis'],

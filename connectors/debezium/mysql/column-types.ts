@@ -44,7 +44,7 @@ export const COLUMN_TYPES = {
   bigint: { jdbcType: -5, wire: Wire.LONGLONG, names: 'BIGINT,INT8,SERIAL' },
   float: { jdbcType: 6, wire: Wire.FLOAT, names: 'FLOAT,FLOAT4' },
   double: { jdbcType: 8, wire: Wire.DOUBLE, names: 'DOUBLE PRECISION,DOUBLE,FLOAT8,REAL' },
-  /** No DDL has this type. It is a REAL column as Debezium describes it. */
+  /** This is not a DDL type. It describes a REAL column as Debezium does. */
   real: { jdbcType: 7, wire: Wire.DOUBLE, names: '' },
   decimal: { jdbcType: 3, wire: Wire.DECIMAL, names: 'DECIMAL,DEC,FIXED,NUMERIC' },
   bit: { jdbcType: -7, wire: Wire.BIT, names: 'BIT' },

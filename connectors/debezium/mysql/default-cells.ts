@@ -30,7 +30,7 @@ export function defaultCellOf(column: Column, adjustsYears: boolean): Cell {
     : bytes.toString()
 }
 
-/** For numbers, dates and times. */
+/** Evaluates the default of a numeric, date or time column. */
 function numericCellOf(column: Column, digits: string, adjustsYears: boolean): Cell {
   const { type, scale } = column
   if (type === 'decimal') return roundHalfUp(Decimal.parse(digits), scale ?? 0).toString()

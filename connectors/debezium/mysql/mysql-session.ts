@@ -23,7 +23,7 @@ import { MysqlServer } from './server.ts'
 import { MysqlSnapshotSource } from './snapshot-source.ts'
 import { Snapshot } from './snapshot.ts'
 
-/** What the sessions of one task share. */
+/** The state that the sessions of one task share. */
 interface TaskState {
   readonly scope: MysqlCaptureScope
   readonly address: DatabaseAddress

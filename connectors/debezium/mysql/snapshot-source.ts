@@ -170,8 +170,8 @@ export class MysqlSnapshotSource implements SnapshotSource {
   }
 
   /**
-   * A transaction is streamed before the storage engine commits it. Commits keep the order of the
-   * binlog, so after a watermark they are all visible. Without one, the GTID tells.
+   * A transaction is streamed before the storage engine commits it. Commits keep the binlog's
+   * order, so all are visible after a watermark. Without a watermark, we wait for the GTID.
    */
   async #catchUp(connection: MysqlRawConnection): Promise<undefined> {
     const { scope, server, stream } = this.#options
@@ -195,7 +195,7 @@ function keyColumnOf(table: Table, column: Column): KeyColumn {
     selection,
     literal: numberLiteral,
   })
-  // These sort by their numbers, but are compared with text as text.
+  // MySQL sorts these types by their numbers, but compares them with a string as text.
   if (type === 'enum' || type === 'set' || type === 'bit') return numeric(`${sql} + 0`)
   // The text of a FLOAT has only six digits.
   if (type === 'float') return numeric(`${sql} + 0e0`)

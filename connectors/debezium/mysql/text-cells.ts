@@ -23,7 +23,7 @@ const ZERO = 0x30
 
 /** Returns a parser for the column's values in a result set whose text is UTF-8. */
 export function resultParserOf(column: Column, adjustsYears: boolean): (bytes: Buffer) => Cell {
-  // A copy, because the bytes are part of a network buffer.
+  // The value is copied, because the bytes are part of a network buffer.
   if (BINARY_TYPES.has(column.type)) return (bytes) => Buffer.from(bytes)
   const parse = textParserOf(column, adjustsYears)
   if (column.type.endsWith('int')) {

@@ -37,7 +37,7 @@ export class CaptureScope {
   readonly filters: FilterChecker
   /** Stops `snapshot.mode=always` from repeating its snapshot after a reconnect. */
   hasTakenSnapshot = false
-  /** It is captured regardless of the include and exclude lists. */
+  /** The signal table is captured regardless of the include and exclude lists. */
   readonly signalTable: readonly [string, string] | null
   readonly #includesSchema: NameFilter
   readonly #warnings = new Set<string>()

@@ -144,7 +144,7 @@ export class Catalog {
   readonly #types: ColumnTypes
   /** The values of each enum as Debezium knows them, by OID. */
   readonly #knownLabels: Labels
-  /** The same for an enum within an array or a domain, which Debezium never reads again. */
+  /** The values of each enum within an array or a domain, which Debezium never reads again. */
   readonly #nestedLabels: Labels
 
   private constructor(
@@ -218,7 +218,7 @@ export class Catalog {
     return { namespace: relation.namespace, name: relation.name, columns, primaryKey: key }
   }
 
-  /** The part of `constraints` that shows in the records of `table`. */
+  /** Describes the parts of `constraints` that affect the records of `table`. */
   #outline(table: PostgresTable, { attributes, key }: Constraints): string {
     const shown = attributes.filter((_, index) =>
       this.#scope.tables.needsColumn(table, table.columns[index] as PostgresColumn),
@@ -231,7 +231,7 @@ export class Catalog {
     return { attributes, key: await this.#key(oid) }
   }
 
-  /** Debezium's rule. A column that is excluded or no longer exists is optional. */
+  /** Matches constraints by column name, as Debezium does. An excluded or dropped column is optional. */
   #constraintsByName(relation: Relation, current: Constraints): Constraints {
     const attributes = relation.columns.map((column) => ({
       isRequired: false,

@@ -60,7 +60,7 @@ export class PostgresChangeStream {
   readonly #content: ColumnType<Buffer>
   readonly #messageBlock: Schema
   readonly #messageValue: Schema
-  /** By OID. Null marks a table that is not captured. */
+  /** The tables by OID. Null marks a table that is not captured. */
   readonly #tables = new Map<number, StreamedTable | null>()
   #progress: TransactionProgress | null
   #resumeLsn: number

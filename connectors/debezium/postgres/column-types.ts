@@ -114,7 +114,7 @@ const FIXED_SIZES: Readonly<Record<string, readonly [length: number, scale: numb
   char: [1, 0],
   date: [13, 0],
 }
-/** The same for the temporal types, without their fractional digits. */
+/** The sizes that the JDBC driver reports for temporal types, without their fractional digits. */
 const TIME_LENGTHS: Readonly<Record<string, number>> = {
   time: 8,
   timetz: 14,

@@ -325,7 +325,7 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
   warn: (values, properties, { strict }) => [
     ...signalWarnings(values),
     ...COMPONENTS.warnings(properties),
-    // Otherwise the task warns of these.
+    // Outside strict mode, the task only warns about these modes.
     ...(strict === true ? differentModes(values) : []),
   ],
 })

@@ -76,7 +76,7 @@ class PostgresSession implements CaptureSession {
   readonly #emitter: ChangeEmitter
   readonly #signals: Signals
   readonly #connections: PostgresConnections
-  /** For dropping the slot. A failure has already destroyed the other connections. */
+  /** The connections for dropping the slot, because a failure has already destroyed the others. */
   #stopConnections: PostgresConnections | null = null
   #client: Client | null = null
   #replication: Client | null = null

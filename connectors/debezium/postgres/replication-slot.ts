@@ -18,7 +18,7 @@ interface SlotRow {
   readonly database: string | null
   readonly active_pid: number | null
   readonly confirmed_flush_lsn: string | null
-  /** Since PostgreSQL 13. */
+  /** This column exists since PostgreSQL 13. */
   readonly wal_status?: string | null
 }
 

@@ -8,7 +8,7 @@ export interface Interval {
   readonly years: number
   readonly months: number
   readonly days: number
-  /** These three have the same sign. */
+  /** Hours, minutes and microseconds have the same sign. */
   readonly hours: number
   readonly minutes: number
   readonly micros: number

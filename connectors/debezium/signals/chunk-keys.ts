@@ -32,7 +32,7 @@ const DESCRIPTORS: Readonly<Record<ClassName, string>> = {
   Long: descriptor('java.lang.Long', '3b8be490cc8f23df', 'J', 'value'),
   UUID: descriptor('java.util.UUID', 'bc9903f7986d852f', 'J', 'leastSigBits', 'mostSigBits'),
 }
-/** All that precedes the bytes of MongoDB's `ObjectId`, which is always the only part of its key. */
+/** The bytes that precede the value of MongoDB's `ObjectId`, which is always the only part of its key. */
 const OBJECT_ID = [
   Tag.OBJECT,
   descriptor(

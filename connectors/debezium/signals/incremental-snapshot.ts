@@ -134,7 +134,7 @@ export class IncrementalSnapshot {
 
   #emit(window: ChunkWindow): void {
     const { scan } = this.#progress
-    // Discarded first, so that the rows do not count as changes.
+    // The window is discarded first, so that its own rows do not count as concurrent changes.
     this.#window = null
     for (const row of window.unchangedRows()) {
       this.#emitter.progress = withLastKey(this.#emitter.progress, row.position)
@@ -197,7 +197,7 @@ export class IncrementalSnapshot {
     }
   }
 
-  /** Ends tables until one has another chunk. */
+  /** Finishes completed tables until it finds a table with another chunk. */
   async #findChunk(source: SnapshotSource): Promise<ChunkWindow | null> {
     for (let table = this.#progress.tables[0]; table; table = this.#progress.tables[0]) {
       const request = table

@@ -1,4 +1,4 @@
-// What signals need from a database. Nothing here is specific to SQL.
+// The interface between signals and a database. Nothing here is specific to SQL.
 import type { Struct } from '../../../connect/api/index.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { ChunkKey } from './chunk-keys.ts'
@@ -46,7 +46,7 @@ export type OpenedTable = TableReader | 'UNKNOWN_SCHEMA' | 'NO_PRIMARY_KEY'
 
 /** How one of Debezium's connectors differs from the others. */
 export interface Quirks {
-  /** After a failed query, it does not read the waiting tables. */
+  /** Whether Debezium skips the waiting tables after a failed query. */
   readonly abortsAfterFailure?: boolean
   /** Debezium 3.6 has no DATA_COLLECTIONS_RESOLVED notification, and reports every stop. */
   readonly isRelease36?: boolean
@@ -65,7 +65,7 @@ export interface SnapshotSource {
   openTable(request: TableRequest): Promise<OpenedTable>
   insertWatermark(id: string, type: string, data: Readonly<Record<string, string>>): Promise<void>
   deleteWatermark(id: string): Promise<void>
-  /** For `read.only`. The result tells whether the stream has reached the log's present end. */
+  /** For `read.only`. The function tells whether the stream has reached the log's current end. */
   markEndOfLog?(): Promise<() => boolean>
   takeBlockingSnapshot(selection: SnapshotSelection): Promise<void>
   /** Whether an error ends the session, instead of only the snapshot of one table. */

@@ -126,7 +126,7 @@ export const eventRouterSettings = new ConnectorSettings({
   renamed: { 'debezium.op.invalid.behavior': 'table.op.invalid.behavior' },
   removed: {
     'debezium.op.invalid.behavior': 'table.op.invalid.behavior',
-    // This one still applies beside its replacement, for a null key column.
+    // This setting still applies beside its replacement, if the key column is null.
     'table.field.event.payload.id': 'only table.field.event.key',
     'table.fields.additional.error.on.missing': 'table.field.additional.missing',
   },

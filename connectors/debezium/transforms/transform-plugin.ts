@@ -48,7 +48,7 @@ export function checkRegex(name: string): SettingOptions['check'] {
   return (value) => (value === null ? null : regexProblem(name, value))
 }
 
-/** For a transform that passes on every record that is not a change event. */
+/** Defines a transform that passes on every record that is not a change event. */
 export function changeEventTransformPlugin<Table extends SettingTable>(
   ...definition: Parameters<typeof debeziumTransformPlugin<Table>>
 ): TransformPlugin {

@@ -89,7 +89,7 @@ export class MysqlSession implements Session {
     return { type: table[0] ?? '', columns, hasForeignKey: table[1] === '1' }
   }
 
-  /** Whole seconds, so that no row is skipped in a column without fractions. */
+  /** Returns whole seconds, so that no row is skipped in a column without fractions. */
   async currentTime(): Promise<Timestamp> {
     const [row] = await this.#select('SELECT CURRENT_TIMESTAMP')
     return this.#calendar.parse(row?.[0] ?? '')

@@ -80,7 +80,7 @@ export class OracleSession implements Session {
     return rows.length === 0 ? null : { type: rows[0]?.[0] ?? '', columns }
   }
 
-  /** Whole seconds, so that no row is skipped in a DATE column. */
+  /** Returns whole seconds, so that no row is skipped in a DATE column. */
   async currentTime(): Promise<Timestamp> {
     const [row] = await this.#select(
       "SELECT TO_CHAR(CURRENT_DATE, 'YYYY-MM-DD HH24:MI:SS') FROM dual",

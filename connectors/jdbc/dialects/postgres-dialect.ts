@@ -62,7 +62,7 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
     for (const setting of this.target.settings) {
       await client.query('SELECT set_config($1, $2, false)', [...setting])
     }
-    // The URL must not override these.
+    // The output formats are set again, because the URL's parameters must not override them.
     await client.query(OUTPUT_FORMATS)
     const { rows } = await client.query<{ name: string | null }>('SELECT current_schema() AS name')
     return new PostgresSession(client, rows[0]?.name ?? null, this.calendar, this.target)

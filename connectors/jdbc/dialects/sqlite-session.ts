@@ -45,7 +45,7 @@ const DIFFERENCES = new Map([
     "is a Timestamp here, but Confluent's JDBC source reads DATETIME as a Date; declare it as TIMESTAMP",
   ],
 ])
-/** From narrow to wide. A column has the first type that holds all of its values. */
+/** The types are ordered from narrow to wide. A column has the first that holds all of its values. */
 const STORED_TYPES = ['INT32', 'INT64', 'FLOAT64', 'STRING', 'BYTES'] as const
 
 export class SqliteSession implements Session {
@@ -91,7 +91,7 @@ export class SqliteSession implements Session {
     return rows.length === 0 ? null : { type: String(rows[0]?.[0]), columns }
   }
 
-  /** Whole seconds, so that no row is skipped in a column that defaults to CURRENT_TIMESTAMP. */
+  /** Returns whole seconds, so that no row is skipped in a column that defaults to CURRENT_TIMESTAMP. */
   currentTime(): Promise<Timestamp> {
     return Promise.resolve(timestampOfMs(Math.floor(wallClockMs() / 1000) * 1000))
   }

@@ -14,7 +14,7 @@ const SQL_PARAMETER =
 
 export interface OfflineConnection {
   readonly properties: Properties
-  /** The dialect only stands in for one that Kafkette lacks, or that a placeholder hides. */
+  /** True if the real dialect is one that Kafkette lacks, or that a placeholder hides. */
   readonly isGuessed: boolean
   /** A placeholder may add parameters to the URL. */
   readonly hidesParameters: boolean
@@ -30,7 +30,7 @@ export function offlineConnections(
   const hints = [protocol, ...DIALECT_SETTINGS.map((name) => properties[name] ?? '')]
   const named = hints.flatMap((hint) => schemes.filter((each) => hint.toLowerCase().includes(each)))
 
-  // Only PostgreSQL has arrays, so it does not stand in for another database.
+  // Only PostgreSQL has arrays, so it would accept records that an unknown database rejects.
   const plausible = schemes.filter((scheme) => protocol === '' || scheme !== 'postgresql')
   const others = Object.entries(properties).filter(
     ([name]) => !name.startsWith(PREFIX) && !DIALECT_SETTINGS.includes(name),

@@ -1,4 +1,4 @@
-// A stub for a sink's database. It has the table that one record needs, and collects the SQL.
+// A stub of a sink's database. It has the table that one record needs, and collects the SQL.
 import type { PreviewWrite } from '../../../connect/api/index.ts'
 import type { ConnectionValues } from '../connection-settings.ts'
 import { Database } from '../database.ts'

@@ -1,4 +1,4 @@
-// What the previews of Confluent's and Debezium's JDBC sinks share.
+// The parts that the previews of Confluent's and Debezium's JDBC sinks share.
 import type {
   PreviewContext,
   PreviewWrite,

@@ -49,9 +49,9 @@ const FIND_HSTORE = `SELECT t.oid::regtype::text FROM pg_catalog.pg_type t
 export interface FieldEncoder {
   /** For an array, the type of its elements. */
   readonly type: ValueType
-  /** Is not called for null. Throws `DataError`. */
+  /** The function is never called with null. Throws `DataError`. */
   readonly encode: (value: Value) => Parameter
-  /** Set if Confluent's sink does not convert the field. It is the type that Confluent's sink sends. */
+  /** If Confluent's sink does not convert the field, this is the type that it sends instead. */
   readonly unconverted?: ValueType
   /** The column type that `sql.complex.types.enable` gives to a string or its array's elements. */
   readonly complex?: 'hstore' | 'jsonb'

@@ -16,7 +16,7 @@ import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import { isRecordError, JAVA_SINK, javaToleranceOf } from './write-errors.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
-/** The first dialect that accepts a record stands in for an unknown one. */
+/** If the dialect is unknown, the preview uses the first of these that accepts the record. */
 const SCHEMES = ['postgresql', 'oracle', 'sqlite', 'mysql', 'mariadb'] as const
 
 export function createJdbcSinkPreview(

@@ -40,7 +40,7 @@ export class JdbcSinkTask implements SinkTask {
   #database!: Database
   #planner!: WritePlanner
   #badRecords!: BadRecords
-  /** Counted separately, because the search for bad records starts when `other` is exhausted. */
+  /** The counts are separate, because the search for bad records starts when `other` is exhausted. */
   #retries = { transient: 0, other: 0 }
   /** The table of the latest statement, for error messages. */
   #table = 'the database'
@@ -70,7 +70,7 @@ export class JdbcSinkTask implements SinkTask {
       throw this.#failureOf(error)
     }
     this.#retries = { transient: 0, other: 0 }
-    // Only now, so that a retry does not report a record twice.
+    // Rejections are reported after the commit, so that a retry does not report a record twice.
     for (const [record, error] of rejections) this.#badRecords.report(record, error)
   }
 

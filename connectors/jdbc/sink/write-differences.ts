@@ -58,7 +58,7 @@ export interface Binding {
 export const UNTYPED: Binding = { casts: '', difference: null }
 
 export interface TypedColumn {
-  /** Quoted. */
+  /** The quoted name. */
   readonly name: string
   readonly typeName: string
   /** The type of the record's field, or of its elements. */
@@ -152,7 +152,7 @@ export class WriteDifferences {
     }
   }
 
-  /** Kafkette reads both kinds of quotes in a table's name, and Confluent's sink only the database's. */
+  /** Kafkette accepts both kinds of quotes in a table name, but Confluent's sink only the database's. */
   checkQuotes(tableName: string): void {
     const { kind } = this.#database.target
     const [own, other] = kind === 'mysql' ? ['`', '"'] : ['"', '`']

@@ -4,7 +4,7 @@ import type { BadRecords, JavaSink, JavaTolerance } from '../../common/bad-recor
 
 export const JAVA_SINK: JavaSink = { name: "Confluent's JDBC sink", tolerance: 'reports' }
 
-/** The table or the database rejects a record. Confluent's sink reports these, and fails on others. */
+/** The table or the database rejects a record. Confluent's sink reports only these errors. */
 export class RejectedRowError extends DataError {}
 
 /** No record can be written to the table. */
@@ -15,7 +15,7 @@ export function javaToleranceOf(error: unknown): JavaTolerance {
   return isRejected || !(error instanceof ConnectError) ? 'reports' : 'fails'
 }
 
-/** Whether Confluent's sink would report the record and continue, even if the record is not at fault. */
+/** Whether Confluent's sink would report the record and continue, even if it is not at fault. */
 export function isReportedByJava(error: unknown, badRecords: BadRecords): boolean {
   return badRecords.areTolerated && badRecords.areReported && javaToleranceOf(error) === 'reports'
 }

@@ -325,7 +325,7 @@ export class WritePlanner {
     if (problem !== undefined) return UNTYPED
 
     const { hasComplexTypes } = this.#encoders
-    // With complex types, Confluent's sink casts to these.
+    // With complex types, Confluent's sink casts a parameter to these column types.
     if (hasComplexTypes && (complex === 'hstore' || /^_(?:uuid|jsonb?)$/.test(typeName)))
       return UNTYPED
     if (!hasComplexTypes && schema.type === 'ARRAY' && !PRIMITIVE_ELEMENTS.test(type)) {

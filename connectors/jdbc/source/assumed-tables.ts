@@ -199,7 +199,7 @@ export class AssumedTables {
 }
 
 function typeProblem(type: string): string | null {
-  // The JDBC drivers also list these, which Kafkette does not read.
+  // The JDBC drivers also list these table types, which Kafkette does not read.
   if (/SYSTEM|TEMPORARY|ALIAS/i.test(type)) return null
   return TABLE_TYPES.includes(type.toUpperCase()) ? null : `the types are ${TABLE_TYPES.join(', ')}`
 }

@@ -86,7 +86,7 @@ export class PolledQuery {
     if (fetched.length === 0) this.#result = null
     const isByTime = this.#options.values.mode === 'timestamp'
     const records = isByTime ? this.#convertByTime(result, fetched) : this.#convert(result, fetched)
-    // Only now, so that a retry does not skip the rows of a batch that failed to convert.
+    // The offset advances last, so that a retry does not skip a batch that failed to convert.
     this.#offset = records.at(-1)?.sourceOffset ?? this.#offset
     return records
   }

@@ -1,4 +1,4 @@
-// Stands in for the database in a preview: every table and query has the sample as its only row.
+// Simulates the database in a preview: every table and query has the sample as its only row.
 import {
   DataError,
   DATE_NAME,

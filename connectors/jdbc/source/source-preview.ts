@@ -19,7 +19,7 @@ import { SampleSession } from './sample-session.ts'
 import { queryOf, querySettingOf, sourceSettings, type SourceValues } from './source-settings.ts'
 import { findStatementProblem } from './statement-problems.ts'
 
-/** MariaDB stands in for an unknown dialect, because it has booleans and ignores a column's case. */
+/** An unknown dialect is previewed as MariaDB, which has booleans and ignores a column's case. */
 const SCHEMES = ['mariadb', 'postgresql', 'mysql', 'sqlite', 'oracle'] as const
 
 export async function createJdbcSourcePreview(
@@ -37,7 +37,7 @@ class JdbcSourcePreview implements SourcePreview {
   readonly needsServer: readonly string[]
   readonly #values: SourceValues
   readonly #database: Database
-  /** The dialect is a stub, so the form of its table names is unknown. */
+  /** Whether the real dialect is unknown, and with it the form of its table names. */
   readonly #isGuessed: boolean
   readonly #context: PreviewContext
   /** Null for a query. */

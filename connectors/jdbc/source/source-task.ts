@@ -18,7 +18,7 @@ import { queryOf, sourceSettings, type SourceValues } from './source-settings.ts
 const MAX_WAIT_MS = 1000
 /** Keeps a failing query from looping when `poll.interval.ms` is 0. */
 const MIN_RETRY_MS = 100
-/** Connector/J throws SQLNonTransientException for these, and pgJDBC never does. */
+/** Connector/J throws SQLNonTransientException for these SQL states, and pgJDBC never does. */
 const PERMANENT_MYSQL_STATES = /^(?:23|42)/
 
 interface Scheduled {

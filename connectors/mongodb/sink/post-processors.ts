@@ -105,7 +105,7 @@ function renamerOf(ruleCount: number, renaming: Renaming): PostProcessor {
   }
 }
 
-/** As in MongoDB's connector, a renamed field moves to the end, or is dropped if its new name is taken. */
+/** As in Java, a renamed field moves to the end, or is dropped if its new name is taken. */
 function renameFields(document: BsonDocument, path: string, renaming: Renaming): void {
   const moved: BsonDocument = new Map()
   for (const [name, value] of document) {

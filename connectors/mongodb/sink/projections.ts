@@ -49,7 +49,7 @@ function removePath(document: BsonDocument, [step = '', ...rest]: readonly strin
   const prefix = rest.length === 0 && step.endsWith('*') ? step.slice(0, -1) : null
   for (const [name, value] of document) {
     if (step === '*') {
-      // As in MongoDB's connector, this removes every field that is not a document, even in `*.name`.
+      // As in Java, this removes every field that is not a document, even in `*.name`.
       if (!isDocument(value)) document.delete(name)
       else if (rest.length > 0) removePath(value, rest)
     } else if (prefix === null ? name === step : name.startsWith(prefix)) {

@@ -102,7 +102,7 @@ function toBson(schema: Schema | null, value: Value, isInStruct: boolean): BsonV
   if (!names.every((name) => typeof name === 'string'))
     throw new DataError('The keys of a map must be strings')
 
-  // As in MongoDB's connector, the default replaces a null in a struct's map, but not in its array.
+  // As in Java, the default replaces a null in a struct's map, but not in its array.
   const fallback = (isInStruct ? schema?.valueSchema.defaultValue : null) ?? null
   // Java's converters return a HashMap. Its order matters, because MongoDB compares IDs by it.
   return new Map(

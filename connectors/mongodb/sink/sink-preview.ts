@@ -69,7 +69,7 @@ function readsUnnamedFields(values: TopicValues): boolean {
 
 /** The counterpart of `TopicWriter`, with the same planner. */
 class TopicPreview {
-  /** It becomes false when a record has had the fields that the sink reads. */
+  /** This becomes false once a record has had the fields that the sink reads. */
   needsSample: boolean
   readonly readsEvents: boolean
   readonly needsTombstones: boolean

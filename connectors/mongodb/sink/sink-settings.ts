@@ -23,7 +23,7 @@ import {
 } from './topic-settings.ts'
 
 const OVERRIDE = 'topic.override.'
-/** Longest first, because a topic's name may contain dots too. */
+/** The longest names come first, because a topic's name may contain dots too. */
 const OVERRIDABLE = [...Object.keys(TOPIC_SETTINGS), 'errors.tolerance'].toSorted(
   (first, second) => second.length - first.length,
 )

@@ -221,7 +221,7 @@ function writeErrorsOf(error: MongoBulkWriteError | null): WriteError[] {
   return [error?.writeErrors ?? []].flat()
 }
 
-/** The format of MongoDB's connector's WriteException, which appears in dead letter queue headers. */
+/** Uses the format of Java's WriteException, which appears in dead letter queue headers. */
 function toDataError({ code, errmsg, errInfo }: WriteError): DataError {
   const details = JSON.stringify(errInfo ?? {})
   return new DataError(`v=1, code=${code}, message=${errmsg}, details=${details}`)

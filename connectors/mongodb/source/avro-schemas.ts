@@ -105,7 +105,7 @@ function readRecord(json: JsonObject, outer: Scope): Schema {
   return schema
 }
 
-/** MongoDB's connector drops the default of a union, and its task fails on that of an array or a map. */
+/** MongoDB's connector drops the default of a union, and fails on that of an array or a map. */
 function withDefault(schema: Schema, json: Json | undefined, scope: Scope): Schema {
   if (json === undefined || schema.isOptional) return schema
   if (schema.type === 'ARRAY' || schema.type === 'MAP')

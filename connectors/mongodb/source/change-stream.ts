@@ -16,10 +16,10 @@ import { idOf } from './event-records.ts'
 import { startTimeOf, type MongoSourceValues } from './source-settings.ts'
 
 const RETRY_BACKOFF_MS = 500
-/** The size of the first batch if a command names none, as MongoDB's connector's does by default. */
+/** The size of the first batch if a command names none, which is the default in Java. */
 const SERVER_BATCH_SIZE = 101
 const INVALID_RESUME_TOKEN = 260
-/** Also ChangeStreamFatalError, ChangeStreamHistoryLost and BSONObjectTooLarge. */
+/** The other codes are ChangeStreamFatalError, ChangeStreamHistoryLost and BSONObjectTooLarge. */
 const CANNOT_RESUME = new Set([INVALID_RESUME_TOKEN, 280, 286, 10_334])
 /** Unauthorized, AuthenticationFailed, IllegalOperation, Atlas's login failure and unknown field. */
 const FATAL = new Set([13, 18, 20, 8000, 40_415])
@@ -170,7 +170,7 @@ export class ResumingChangeStream {
     this.#token = Buffer.from(this.#options.connection.driver.BSON.serialize(token))
   }
 
-  /** Throws unless MongoDB's connector would carry on. */
+  /** Throws unless MongoDB's connector would continue after this error. */
   async #recover(error: unknown, hasOpened: boolean): Promise<void> {
     const { connection, context, toleratesErrors } = this.#options
     if (context.signal.aborted) return

@@ -58,7 +58,7 @@ class AvroFileWriter implements FileWriter<AvroRecord<null>> {
 
   finish(): void {
     if (this.#count > 0) this.#flush()
-    // The writer lives until the whole batch is uploaded, and its buffer need not.
+    // The writer stays reachable until the whole batch is uploaded, so its buffer is released here.
     this.#block = new PendingBytes()
   }
 

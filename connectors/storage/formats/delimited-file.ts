@@ -64,7 +64,7 @@ function createWriter(
     },
     finish() {
       flush(true)
-      // The writer stays reachable until its file is uploaded.
+      // The writer stays reachable until its file is uploaded, so its buffer is released here.
       pending = new PendingBytes()
     },
   }

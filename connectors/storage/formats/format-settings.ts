@@ -210,7 +210,7 @@ function checkClass(formats: ReadonlyMap<string, FormatName>): Check {
         )
 }
 
-/** For the codecs that only the Java connector has. */
+/** Rejects the codecs that only the Java connector has. */
 function rejectCodecs(name: string, codecs: readonly string[]): Check {
   return (value) =>
     codecs.includes(String(value).toLowerCase())

@@ -11,9 +11,9 @@ import { parquetLayoutOf, type ParquetLayout } from './parquet-layout.ts'
 import { PendingBytes } from './pending-bytes.ts'
 import { compressSnappyBlock } from '../../../src/wire/compression/snappy-block.ts'
 
-/** Measured in Avro's encoding, in which the rows of a group wait. */
+/** The size is measured in Avro's encoding, in which a row group is buffered. */
 const ROW_GROUP_BYTES = 4 * 1024 * 1024
-/** Rows times leaf columns. A null takes one byte while it waits, but far more when it is written. */
+/** The limit counts rows times leaf columns. A null takes one byte in the buffer, but far more later. */
 const ROW_GROUP_VALUES = 100_000
 const PAGE_BYTES = 64 * 1024
 
@@ -64,7 +64,8 @@ export async function loadParquetFormat(
           (file ??= new ParquetFile(library, parquetCodec, record, emit)).write(record),
         finish() {
           file?.finish()
-          // The writer lives until the whole batch is uploaded, and its buffers need not.
+          // The writer stays reachable until the whole batch is uploaded, so its buffers are
+          // released here.
           file = null
         },
       }

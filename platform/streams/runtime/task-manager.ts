@@ -110,7 +110,6 @@ export class TaskManager {
     })
   }
 
-  /** Starts the tasks that are restored. */
   startRestored(): void {
     if (!this.collector.isReady) return
     for (const task of this.#tasks) {

@@ -23,7 +23,6 @@ export async function findOffsets(
   return offsets
 }
 
-/** Clamps each offset to the range of its log. */
 export async function clampToLog<Item extends TopicPartition & { readonly offset: number }>(
   records: AdminRecords,
   offsets: readonly Item[],

@@ -41,7 +41,6 @@ export class ClassicConsumerGroup extends ConsumerGroup<ClassicConsumerGroupOpti
   #joined: JoinResult | null = null
   #isLeader = false
   readonly #isCooperative: boolean
-  /** The generation of the current assignment. */
   #assignedGeneration = -1
   /** The partition counts that this member, as leader, used for the current assignment. */
   #assignedPartitionCounts = new Map<string, number>()

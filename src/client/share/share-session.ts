@@ -37,7 +37,6 @@ export interface ShareFetchSettings {
   readonly checksCrcs: boolean
 }
 
-/** The result of the acknowledgements for one partition. */
 export interface AcknowledgementOutcome extends TopicPartition {
   readonly offsets: readonly Offset[]
   /** Null on success. After an error, the records may be delivered again. */

@@ -5,16 +5,16 @@ import type { Tokens } from './tokens.ts'
 type Draft = { -readonly [Name in keyof Column]: Column[Name] }
 
 export interface ColumnDefinition {
-  /** Its character set is missing if it is the table's. See `withCharset`. */
+  /** The column has no character set if it inherits the table's. See `withCharset`. */
   readonly column: Column
   readonly index: 'primary' | 'unique' | null
-  /** From FIRST, which is null, or AFTER. */
+  /** The column named by AFTER, or null for FIRST. */
   readonly after?: string | null
 }
 
 interface QuotedText {
   readonly text: string
-  /** With its escape sequences, as it would be between single quotes. */
+  /** The text with its escape sequences, as it would appear between single quotes. */
   readonly verbatim: string
 }
 

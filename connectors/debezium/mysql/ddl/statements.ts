@@ -39,7 +39,7 @@ interface DatabaseChange {
   readonly ddl: string
 }
 
-/** Debezium publishes no schema change event for these. */
+/** Debezium publishes no schema change event for these kinds of object. */
 const UNPUBLISHED_OBJECTS = ['USER', 'ROLE', 'VIEW', 'FUNCTION', 'PROCEDURE', 'TRIGGER', 'SERVER']
 const OBJECTS = [
   'TABLE',

@@ -11,7 +11,6 @@ import {
 import { DdlError, type Tokens } from './tokens.ts'
 
 interface Definition extends ColumnDefinition {
-  /** The column that this one replaces. */
   readonly replaces?: string
 }
 

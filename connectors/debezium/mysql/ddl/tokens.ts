@@ -18,7 +18,7 @@ export const DEFAULT_SQL_MODE: SqlMode = {
 export interface DdlToken {
   /** A `word` is a keyword or an unquoted identifier, and a `name` is a quoted identifier. */
   readonly kind: 'word' | 'name' | 'string' | 'number' | 'hex' | 'bits' | 'symbol' | 'end'
-  /** Without quotes and escapes. */
+  /** The text without quotes and escapes. */
   readonly text: string
   readonly start: number
   readonly end: number

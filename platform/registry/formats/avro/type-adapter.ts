@@ -16,7 +16,7 @@ import { exactDouble, printJson } from './java-json.ts'
 
 export type JsonObject = Readonly<Record<string, Json>>
 
-/** The source of a union that stands in for an empty one, which Java accepts and avsc does not. */
+/** The source of a union that replaces an empty one, which Java accepts and avsc does not. */
 export const EMPTY_UNION: JsonObject = {}
 
 const TYPE_KEYS = new Set(

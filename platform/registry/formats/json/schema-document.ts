@@ -12,7 +12,6 @@ export const DEFAULT_BASE = 'schema://registry/'
 const MAX_URI_LENGTH = 1000
 const TOKEN = /"[^"\\]*(?:\\[^][^"\\]*)*"?|[{}]|NaN/g
 
-/** A value in a document. */
 export interface DocumentPart {
   readonly source: JsonValue
   /** The document name and JSON pointer, for error messages. */
