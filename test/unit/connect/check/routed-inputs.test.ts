@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { SampleEntry } from '../../../../connect/check/pipeline.ts'
-import { guessEntry, searchRoutedInputs } from '../../../../connect/check/routed-inputs.ts'
+import { guessEntry, searchRoutedInputs } from '../../../../connect/check/source-inputs.ts'
 import { runOf, sourceOf, type Route } from './rule-inputs.ts'
 
 const ROUTE = { from: 'db.table', to: 'a-table-z', isAssumed: true }
