@@ -1,4 +1,3 @@
-// Turns a sample into the input of a source or a sink.
 import { jsonText } from '../../src/base/exact-json.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { SourceRecord } from '../api/plugin-types.ts'

@@ -33,7 +33,6 @@ export class UnsendableRecordError extends DataError {}
 /** A document that the server would reject, in some cases together with its whole request. */
 export class MalformedDocumentError extends UnsendableRecordError {}
 
-/** One item of a bulk request. */
 export interface BulkOperation {
   readonly record: SinkRecord
   readonly index: string

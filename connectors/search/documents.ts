@@ -42,7 +42,6 @@ const describeNullItem = (javaName: string): string =>
   `A null Decimal in an array or a map becomes its default here, but ${javaName} cannot convert it`
 const WRITER = new JsonWriter({ hasNumericDecimals: false, replacesNull: true })
 
-/** Writes record values as JSON documents. */
 export class DocumentEncoder {
   readonly #format: DocumentFormat
   readonly #compiled = new WeakMap<Schema, Encode>()

@@ -22,7 +22,6 @@ const ENUM_PARAMETERS = [
 
 const keepValue: Projection = (value) => value
 
-/** Applies `schema.compatibility`. */
 export class SchemaCompatibility {
   readonly #mode: string
   readonly #known = new WeakMap<Schema, WeakMap<Schema, Projection | null>>()

@@ -1,4 +1,3 @@
-// Connect's logical types as Protobuf messages.
 import { reportLoss } from '../../../src/base/data-loss.ts'
 import {
   DataError,

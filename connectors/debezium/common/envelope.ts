@@ -51,7 +51,6 @@ export function envelopeSchema(name: string, row: Schema, source: Schema): Schem
   )
 }
 
-/** Builds the `source` field of a connector's events. */
 export class SourceBlock {
   readonly schema: Schema
   readonly #version: string

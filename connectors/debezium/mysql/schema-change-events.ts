@@ -59,7 +59,6 @@ const KEY = structSchema(
   { name: 'io.debezium.connector.mysql.SchemaChangeKey', version: 1 },
 )
 
-/** Builds the records of the schema change topic. */
 export class SchemaChangeEvents {
   readonly #scope: MysqlCaptureScope
   readonly #schema: Schema

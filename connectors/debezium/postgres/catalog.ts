@@ -137,7 +137,6 @@ export function quoteTable({ namespace, name }: PostgresTableName): string {
   return `${quotePostgresName(namespace)}.${quotePostgresName(name)}`
 }
 
-/** Reads table definitions from the system catalogs. */
 export class Catalog {
   readonly #client: Client
   readonly #scope: CaptureScope

@@ -1,4 +1,3 @@
-// SQL that several dialects share.
 import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
 
 export function doubleQuote(name: string): string {

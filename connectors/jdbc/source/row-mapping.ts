@@ -58,7 +58,6 @@ interface MappedField {
   readonly decode: Decode
 }
 
-/** Converts the rows of a result to structs. */
 export class RowMapping {
   readonly schema: Schema
   readonly #fields: readonly MappedField[]

@@ -23,7 +23,6 @@ import { TopicMapper } from './topic-mapper.ts'
 const NO_HEADERS: readonly Header[] = []
 const MAX_CACHED_TOPICS = 10_000
 
-/** Turns change events into records. */
 export class EventRecords {
   readonly partition: SourceMap
   readonly toleratesErrors: boolean

@@ -17,7 +17,6 @@ import { createDelimitedFormat, type DelimitedFormat } from './delimited-file.ts
 import type { FormatOptions } from './format-settings.ts'
 import { JsonOutput } from './json-output.ts'
 
-/** One JSON value per line. */
 export function createJsonFormat({ decimalFormat, gzipLevel }: FormatOptions): DelimitedFormat {
   const hasNumericDecimals = decimalFormat === 'NUMERIC'
   const encoder = new LineEncoder(new JsonWriter({ hasNumericDecimals, replacesNull: true }))
