@@ -1,4 +1,4 @@
-// Checks everything about a connector that needs no record.
+// Runs the checks of a connector that need no record.
 import type { ConnectorDefinition } from '../../src/real/connector-files/index.ts'
 import { simpleName } from '../plugins/plugins.ts'
 import {
@@ -11,7 +11,7 @@ import type { ConnectorFindings } from './findings.ts'
 import type { PluginJars } from './jars/plugin-jars.ts'
 import type { OfflineWorker } from './offline-worker.ts'
 import { checkNames } from './setting-names.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStub } from './stub-plugins.ts'
 import { validate } from './validation.ts'
 
 /** Describes the plugins in production, where they differ from Kafkette's. */
@@ -49,19 +49,19 @@ export async function checkSettings(
   return runnable
 }
 
-/** Says for each plugin whose code was run. */
+/** Reports for each plugin whether the check used the user's jars or Kafkette's implementation. */
 function describeCoverage(connector: CheckedConnector): void {
   const { jars, findings, worker } = connector
   for (const { setting, plugin } of componentsOf(connector)) {
     const jar = jars.get(setting)
     if (plugin === null || worker.userPlugins.includes(plugin)) continue
     const isApache = plugin.className.startsWith('org.apache.kafka.')
-    if (!isStandIn(plugin) && isApache && (jar === undefined || setting !== 'connector.class'))
+    if (!isStub(plugin) && isApache && (jar === undefined || setting !== 'connector.class'))
       continue
 
     if (jar !== undefined) {
       const name = `${simpleName(jar.className)} ${jar.version ?? ''}`.trim()
-      const records = isStandIn(plugin)
+      const records = isStub(plugin)
         ? 'its record code was not run'
         : "the record checks use Kafkette's implementation"
       findings.add(
@@ -69,7 +69,7 @@ function describeCoverage(connector: CheckedConnector): void {
         setting,
         `${setting}: ${name} from the jars is used only for validation; ${records}`,
       )
-    } else if (!isStandIn(plugin)) {
+    } else if (!isStub(plugin)) {
       const message = `${setting}: the jars do not have ${plugin.className}, so Kafkette's implementation was used`
       findings.add('doubtful', setting, message)
     }

@@ -1,4 +1,3 @@
-// Turns a sample into the input of a source or a sink.
 import { jsonText } from '../../src/base/exact-json.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { SourceRecord } from '../api/plugin-types.ts'
@@ -16,10 +15,10 @@ import {
   toDocumentKey,
   type SampleRecord,
 } from './sample-records.ts'
-import { isStandIn } from './stand-ins.ts'
+import { isStub } from './stub-plugins.ts'
 
 export interface SourceInput extends PreviewSample {
-  /** The sample is not a row but a finished record: a tombstone or a change event. */
+  /** Whether the sample is a finished record, such as a tombstone or a change event, and not a row. */
   readonly isEmitted: boolean
 }
 
@@ -49,7 +48,7 @@ export function toPreviewSample(
     assume,
     isGenerated: sample.isGenerated,
     timestampMs: sample.timestampMs,
-    // A document may have no schema, as with an array of mixed types, and its source needs none.
+    // Conversion is lazy, because a document with a mixed array has no schema, and needs none.
     get key() {
       reportInference(key, 'key', assume)
       return (data.key ??= toData(key, schemaName(topic, 'key')))
@@ -75,7 +74,7 @@ export function withSampleMetadata(record: SourceRecord, sample: SampleRecord): 
   }
 }
 
-/** Resolves to the sample as a producer would write it for this sink. Rejects if it is invalid. */
+/** Serializes the sample as a producer would for this sink. Rejects if the sample is invalid. */
 export async function serializeSample(
   task: OfflineTask,
   sample: SampleRecord,
@@ -88,7 +87,7 @@ export async function serializeSample(
     // A user's JSON is the content of the topic, with or without the schema that the sink expects.
     const isJson = format === 'json' || (format === 'json-envelope' && !sample.isGenerated)
     const isText = isJson || format === 'string' || format === 'bytes'
-    if (isText || converter.plugin === null || isStandIn(converter.plugin)) {
+    if (isText || converter.plugin === null || isStub(converter.plugin)) {
       return toBytes(sample[side], isJson)
     }
 
@@ -104,7 +103,7 @@ export async function serializeSample(
   return { ...sample, topic, key: await bytesOf('key'), value: await bytesOf('value'), headers }
 }
 
-/** A name that Avro and Protobuf accept. */
+/** Returns a schema name that Avro and Protobuf accept. */
 function schemaName(topic: string, side: RecordSide): string {
   const name = topic.replaceAll(/[^\w.]/g, '_').replaceAll(/(?<=^|\.)(?=[\d.]|$)/g, '_')
   return side === 'key' ? `${name}.Key` : name

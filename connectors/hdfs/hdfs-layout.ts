@@ -3,7 +3,7 @@ import type { FileLayout } from '../storage/file-layout.ts'
 import { hdfsFormatOptions } from '../storage/formats/format-settings.ts'
 import { withJavaMapOrder } from '../storage/formats/java-map-order.ts'
 import type { LoadFormat } from '../storage/formats/load-format.ts'
-import { createLimitCheck } from '../storage/original-limits.ts'
+import { createLimitCheck } from '../storage/java-limits.ts'
 import { extractorKind } from '../storage/partitioners/partitioner-settings.ts'
 import { createPartitioner } from '../storage/partitioners/partitioner.ts'
 import { findStorageWarnings } from '../storage/storage-settings.ts'
@@ -30,7 +30,7 @@ export async function createHdfsLayout(
     rotatesOnPartitionChange: false,
     sharesSchema: true,
     maxOpenFiles: Infinity,
-    originalTolerance: 'fails',
+    javaSink: { name: "Confluent's HDFS sink", tolerance: 'fails' },
     isIgnored: (record) => {
       checkLimits(record)
       return false

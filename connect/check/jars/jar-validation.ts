@@ -6,7 +6,7 @@ import { Plugins, simpleName } from '../../plugins/plugins.ts'
 import { classSettings, versionSetting, type ResolvedConnector } from '../checked-connector.ts'
 import type { FindingKind } from '../findings.ts'
 import { hasPlaceholder } from '../placeholders.ts'
-import { createStandIn, type ClassSetting } from '../stand-ins.ts'
+import { createStub, type ClassSetting } from '../stub-plugins.ts'
 import type { JarClass, JarDescription, JarProblem, JarResult, PluginJars } from './plugin-jars.ts'
 
 const MAX_MESSAGE_CHARS = 1000
@@ -21,11 +21,11 @@ export async function validateWithJars(
   connector: ResolvedConnector,
   jars: PluginJars,
 ): Promise<ResolvedConnector> {
-  const jarPlugins = jars.classes.map((each) => standInFor(each, jars.classes))
+  const jarPlugins = jars.classes.map((each) => stubFor(each, jars.classes))
   const index = new Plugins(jarPlugins)
   const properties = { ...connector.properties }
 
-  // A message of one plugin may quote the password of another, so all are described first.
+  // All plugins are described first, because one plugin's message may quote another's password.
   const validations: JarValidation[] = []
   for (const use of classSettings(properties, connector.worker)) {
     const found = index.lookUp(kindsOf(use), use.className)
@@ -44,14 +44,12 @@ export async function validateWithJars(
   return { ...connector, properties, jarPlugins, jars: results }
 }
 
-function standInFor(plugin: JarClass, all: readonly JarClass[]): AnyPlugin {
-  const standIn = createStandIn(plugin)
+function stubFor(plugin: JarClass, all: readonly JarClass[]): AnyPlugin {
+  const stub = createStub(plugin)
   const convertsHeaders = all.some(
     ({ className, kind }) => className === plugin.className && kind === 'header-converter',
   )
-  return standIn.kind === 'converter' && !convertsHeaders
-    ? { ...standIn, convertsHeaders }
-    : standIn
+  return stub.kind === 'converter' && !convertsHeaders ? { ...stub, convertsHeaders } : stub
 }
 
 function kindsOf({ name, kind }: ClassSetting): readonly JarClass['kind'][] {
@@ -65,7 +63,7 @@ class JarValidation {
   readonly #connector: ResolvedConnector
   readonly #jars: PluginJars
   readonly #settings: Properties
-  /** The settings whose values are not known. */
+  /** The settings whose values are unresolved placeholders. */
   readonly #open: readonly string[]
   #plugin: Described | null = null
 
@@ -142,7 +140,7 @@ class JarValidation {
     )
     if (outcome.kind === 'returned') return this.#reportResult(outcome.result, unparsable, open)
 
-    // These errors do not depend on why the validator did not finish. It may waive a required setting.
+    // These errors hold even if the validator did not finish, but it may waive a required setting.
     const reported = outcome.kind === 'blocked' ? outcome.result : undefined
     const certain = unparsable.filter(
       ({ setting }) =>

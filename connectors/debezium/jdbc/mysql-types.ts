@@ -52,7 +52,7 @@ const PRIMITIVES: Readonly<Partial<Record<SchemaType, string>>> = {
   FLOAT64: 'float(53)',
   BOOLEAN: 'boolean',
 }
-/** The range of TIMESTAMP stands in for PostgreSQL's infinite timestamps. */
+/** MySQL has no infinite timestamps, so they become the limits of TIMESTAMP. */
 const INFINITIES = new Map<Value, string>([
   ['infinity', '2038-01-19T03:14:07Z'],
   ['-infinity', '1970-01-01T00:00:01Z'],
@@ -255,7 +255,7 @@ function bytesSql(schema: Schema): string {
   return length > MAX_VARBINARY_LENGTH ? 'mediumblob' : `varbinary(${length})`
 }
 
-/** The original puts each member in quotes without escaping it. */
+/** Debezium puts each member in quotes without escaping it. */
 function membersOf({ parameters }: Schema): string {
   const members = parameters?.allowed?.split(',') ?? []
   if (members.some((member) => /['\\]/.test(member.replaceAll("''", '')))) {

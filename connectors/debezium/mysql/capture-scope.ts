@@ -16,7 +16,7 @@ import { SourceBlock } from '../common/envelope.ts'
 import { FilterChecker } from '../common/filter-checker.ts'
 import { checkGuardrail } from '../common/guardrail.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
-import { ORIGINAL } from '../common/original-validation.ts'
+import { DEBEZIUM } from '../common/java-validation.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
 import { qualifiedName, type Catalog, type Table, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
@@ -36,7 +36,7 @@ export class MysqlCaptureScope {
   readonly source: SourceBlock
   readonly compiler: TableCompiler
   readonly filters: FilterChecker
-  /** It is captured regardless of the include and exclude lists. */
+  /** The signal table is captured regardless of the include and exclude lists. */
   readonly signalTable: readonly [string, string] | null
   readonly #includesDatabase: NameFilter
   readonly #converters: ColumnConverters
@@ -97,7 +97,7 @@ export class MysqlCaptureScope {
     if (server.isMariadb) {
       rejectDifference(
         this.context,
-        `MySqlConnector also captures MariaDB here. In ${ORIGINAL} it fails, and MariaDB needs MariaDbConnector, whose records have other names.`,
+        `MySqlConnector also captures MariaDB here. In ${DEBEZIUM} it fails, and MariaDB needs MariaDbConnector, whose records have other names.`,
       )
     }
     await this.#zone.compareWith(server)

@@ -14,9 +14,9 @@ import {
   integerFrom,
   matching,
   oneOf,
-  ORIGINAL,
+  DEBEZIUM,
   SHARED_RULES,
-} from '../common/original-validation.ts'
+} from '../common/java-validation.ts'
 import { GUARDRAIL_SETTINGS } from '../common/guardrail.ts'
 import {
   patternsSetting,
@@ -280,7 +280,7 @@ const OLDER_NAMES = {
 } as const
 
 export const POSTGRES_SETTINGS = new ConnectorSettings({
-  original: ORIGINAL,
+  javaPlugin: DEBEZIUM,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
   declares: (name, properties) => COMPONENTS.declares(name, properties),
@@ -294,13 +294,13 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
         database.server.id table.ignore.builtin schema.refresh.mode include.schema.comments
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
-      inOriginal: 'ignored',
+      inJava: 'ignored',
       reason: 'It does not apply to PostgreSQL with pgoutput.',
     },
     {
       names: 'truncate.handling.mode',
       accepted: ['skip'],
-      inOriginal: 'removed',
+      inJava: 'removed',
       reason: 'Debezium has removed it. Use skipped.operations=none.',
     },
     {
@@ -321,11 +321,11 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
     ...signalProblems(values),
     ...COMPONENTS.problems(properties),
   ],
-  rejectedByOriginal: (_values, properties) => brokenRules(RULES, properties),
+  rejectedByJava: (_values, properties) => brokenRules(RULES, properties),
   warn: (values, properties, { strict }) => [
     ...signalWarnings(values),
     ...COMPONENTS.warnings(properties),
-    // Otherwise the task warns of these.
+    // Outside strict mode, the task only warns about these modes.
     ...(strict === true ? differentModes(values) : []),
   ],
 })
@@ -335,12 +335,12 @@ export function differentModes(values: PostgresValues): string[] {
   const messages: string[] = []
   if (values['plugin.name'].toLowerCase() === 'decoderbufs') {
     messages.push(
-      `The connector always decodes with pgoutput. Without plugin.name=pgoutput, ${ORIGINAL} uses decoderbufs, and fails unless the server has that extension.`,
+      `The connector always decodes with pgoutput. Without plugin.name=pgoutput, ${DEBEZIUM} uses decoderbufs, and fails unless the server has that extension.`,
     )
   }
   if (values['lsn.flush.mode'].toLowerCase() === 'connector_and_driver') {
     messages.push(
-      `lsn.flush.mode=connector_and_driver acts like connector. In ${ORIGINAL}, the driver also advances the slot past the stored offset.`,
+      `lsn.flush.mode=connector_and_driver acts like connector. In ${DEBEZIUM}, the driver also advances the slot past the stored offset.`,
     )
   }
   return messages

@@ -1,4 +1,3 @@
-// SQL that several dialects share.
 import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
 
 export function doubleQuote(name: string): string {
@@ -49,4 +48,5 @@ export function isParameterList(value: Parameter): value is readonly Parameter[]
 }
 
 /** A `ResultColumn.difference`. */
-export const BIT_STRING = 'has several bits, which the original reads as one INT8 or fails on'
+export const BIT_STRING =
+  "has several bits, which Confluent's JDBC source reads as one INT8 or fails on"

@@ -2,14 +2,14 @@ import { ConnectError, strictModeProblem } from '../../../connect/api/index.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import type { Session, TableColumn, TableId } from '../dialect.ts'
 import { findColumn, plainNameOf, storedNameOf } from '../table-names.ts'
-import { compareKeywords, compareName, compareTableName } from './original-names.ts'
+import { compareKeywords, compareName, compareTableName } from './name-differences.ts'
 import type { SourceInput } from './source-input.ts'
 import { parseMapping, type SourceValues } from './source-settings.ts'
 
 /** The columns that select new rows. Bulk mode has none. */
 export interface OffsetColumns {
   readonly incrementing: string | null
-  /** The incrementing column as the settings spell it. The original looks for this field. */
+  /** The incrementing column as the settings spell it. Confluent's source looks for this field. */
   readonly incrementingField: string | null
   readonly timestamps: readonly string[]
 }
@@ -81,7 +81,7 @@ function missingColumn(tableName: string, name: string, { context }: SourceInput
   if (name !== '') return new ConnectError(`The table ${tableName} has no column ${name}`)
 
   const message = `The table ${tableName} has no auto-increment column. Set incrementing.column.name.`
-  const difference = `${message} The task fails here, but the original stays RUNNING and delivers nothing.`
+  const difference = `${message} The task fails here, but Confluent's JDBC source stays RUNNING and delivers nothing.`
   return new ConnectError(context.strict === true ? strictModeProblem(difference) : message)
 }
 

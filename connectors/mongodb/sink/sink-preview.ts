@@ -69,7 +69,7 @@ function readsUnnamedFields(values: TopicValues): boolean {
 
 /** The counterpart of `TopicWriter`, with the same planner. */
 class TopicPreview {
-  /** It becomes false when a record has had the fields that the sink reads. */
+  /** This becomes false once a record has had the fields that the sink reads. */
   needsSample: boolean
   readonly readsEvents: boolean
   readonly needsTombstones: boolean
@@ -97,7 +97,7 @@ class TopicPreview {
     const { database, collection, model } = write
     const parts = this.#guard(() => encodeModel(model), this.#context.strict === true)
     this.#guard(() => checkServerLimits(write, this.#values['timeseries.timefield']))
-    this.#reportDoubts(record, model)
+    this.#reportWarnings(record, model)
     this.needsSample &&= record.value === null
 
     const upsert = 'upsert' in model && model.upsert ? ' with upsert' : ''
@@ -127,7 +127,7 @@ class TopicPreview {
   }
 
   /** Reports the writes that succeed, but probably change the wrong document. */
-  #reportDoubts(record: SinkRecord, model: WriteModel): void {
+  #reportWarnings(record: SinkRecord, model: WriteModel): void {
     const report = (setting: string, message: string): void =>
       this.#context.report('doubtful', setting, message)
     const strategy = idStrategyOf(this.#values)

@@ -17,7 +17,6 @@ import { createDelimitedFormat, type DelimitedFormat } from './delimited-file.ts
 import type { FormatOptions } from './format-settings.ts'
 import { JsonOutput } from './json-output.ts'
 
-/** One JSON value per line. */
 export function createJsonFormat({ decimalFormat, gzipLevel }: FormatOptions): DelimitedFormat {
   const hasNumericDecimals = decimalFormat === 'NUMERIC'
   const encoder = new LineEncoder(new JsonWriter({ hasNumericDecimals, replacesNull: true }))
@@ -27,7 +26,7 @@ export function createJsonFormat({ decimalFormat, gzipLevel }: FormatOptions): D
 }
 
 /**
- * The original passes only structs to JsonConverter. Jackson writes all other values, so a map is
+ * The Java connector passes only structs to JsonConverter. Jackson writes all other values, so a map is
  * always an object, a decimal a number, and a date the milliseconds since the epoch.
  */
 class LineEncoder {

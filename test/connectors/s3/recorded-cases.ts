@@ -1,6 +1,6 @@
-// Inputs that were run on Confluent's S3 sink. The results are in original-results.jsonl.
+// Inputs that were run on Confluent's S3 sink. The results are in recorded-results.jsonl.
 import type { RecordToProduce } from '../../../fixture/options/topic-options.ts'
-import type { RecordedCase } from '../support/recorded-original.ts'
+import type { RecordedCase } from '../support/recorded-connector.ts'
 
 /** Null removes a default setting. */
 type Settings = Readonly<Record<string, string | null>>
@@ -115,7 +115,7 @@ const COLUMNS: Record<string, Column> = {
 
 export const CASES: S3Case[] = []
 
-/** The cases in which strict mode names a difference instead of giving the original's result. */
+/** The cases in which strict mode names a difference instead of giving the Java connector's result. */
 const DIFFERENCES: Record<string, string> = {
   'parquet-enum-dlq': 'not a symbol',
   'null-header-dlq': 'still writes its value',

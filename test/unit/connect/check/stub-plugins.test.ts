@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { prepareConnector } from '../../../../connect/check/checked-connector.ts'
 import {
-  addStandIns,
+  addStubs,
   guessConnectorKind,
   type ClassSetting,
-} from '../../../../connect/check/stand-ins.ts'
+} from '../../../../connect/check/stub-plugins.ts'
 import type { Settings } from './check-files.ts'
 import {
   kindsOf,
@@ -37,7 +37,7 @@ it.each<[string, Partial<ClassSetting>, string | RegExp]>([
   ['FileStreamSourc', { kind: 'sink' }, '"FileStreamSource"?'],
 ])('explains the missing class "%s" with %j', (className, parts, expected) => {
   const { findings } = sinkOf()
-  addStandIns(
+  addStubs(
     WORKER.plugins,
     [{ name: 'type', className, kind: 'transform', prefix: '', settings: {}, ...parts }],
     findings,
