@@ -24,11 +24,11 @@ export interface ShellProps extends Omit<Dashboard, 'reportError' | 'reportSucce
   readonly guide?: ComponentChildren
   /** Shown in a box that covers part of the guide or of the events, but not the view. */
   readonly inspector?: ComponentChildren
-  /** What the viewer can do in the picture. A replay has no actions. */
+  /** The actions that the flow view offers. A replay has none. */
   readonly actions?: PictureActions
   /** Default: the dashboard's own. */
   readonly views?: readonly View[]
-  /** Leaves the header without controls, for a screen that has only one button. */
+  /** Omits the header's controls, for a screen that has only one button. */
   readonly isBare?: boolean
 }
 

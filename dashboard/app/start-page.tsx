@@ -43,7 +43,6 @@ export async function showDashboard(page: PageData, layout: Layout = Shell): Pro
   if (runId !== undefined) void followRuns(runId)
 }
 
-/** The page of a running cluster. */
 function LiveApp({ page, Layout }: LiveAppProps): JSX.Element {
   const { view, id } = useLocation()
   const showsMap = (view || 'map') === 'map' && page.features?.hasMap === true

@@ -59,8 +59,8 @@ export class ReceivedRecords {
 }
 
 /**
- * Adds what requests do not reveal: a client that has sent none yet or has fallen silent, the
- * records that it holds, and how its process has ended.
+ * Adds the client state that requests do not reveal: idle clients, buffered records, and how each
+ * client's process has ended.
  */
 export function withClients(frame: Frame, own: readonly ClientState[]): Frame {
   const completed = own.map((client): ClientState => {

@@ -87,8 +87,8 @@ export function transactionsOf(nodes: readonly NodeSample[]): readonly FrameTran
 }
 
 /**
- * A failed coordinator still lists what its successor has loaded. Of each ID, this keeps the item
- * of a running node, and of several such items the one with the highest epoch.
+ * A failed coordinator still lists the groups and transactions that its successor has loaded. For
+ * each ID, this prefers the item of a running node, and then the one with the highest epoch.
  */
 function pickCurrent<Item extends { readonly id: string; readonly coordinator: number }>(
   items: readonly Item[],

@@ -6,7 +6,7 @@ export interface NodeSample extends Pick<NodeState, 'id' | 'name' | 'process' | 
   readonly status: NodeStatus | null
 }
 
-/** What differs between a plan's frames and those of other clusters. */
+/** The parts of a frame that differ between a plan's run and other clusters. */
 export interface FrameStyle {
   tail(tail: LogTail): LogTail
   /** The `id` of the member's item in `Frame.clients`. */

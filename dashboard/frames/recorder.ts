@@ -33,13 +33,13 @@ const LIMITS: RecordingLimits = { steps: 1000, patchBytes: 8 * 1024 * 1024, feed
  */
 export class Recorder {
   readonly feed: RunFeed
-  /** What the frames of this run lack. */
+  /** Notes on the data that the frames of this run omit. */
   readonly notes: string[] = []
   readonly #limits: RecordingLimits
   #steps: RecordingStep[] = []
   #details = new Map<number, MessageDetail>()
   #frame = EMPTY_FRAME
-  /** All messages of the last frame, of which its step has only some. */
+  /** All messages of the last frame. The recorded step has only a selection. */
   #messages = EMPTY_FRAME.messages
   #feedVersion = 0
   #patchBytes = 0
@@ -81,7 +81,7 @@ export class Recorder {
     if (this.#feedItems > this.#limits.feedItems) this.#thinFeed()
   }
 
-  /** `notes` say which run this is. */
+  /** `notes` identify the run. */
   toRecording(outcome: RecordedOutcome, notes: readonly string[]): Recording {
     const [steps, items] = [this.#droppedSteps, this.#droppedItems]
     const omitted = `To limit its size, the replay omits ${steps} steps and ${items} events.`

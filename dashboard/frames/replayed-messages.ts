@@ -1,6 +1,6 @@
 import type { MessageState } from '../../failures/history/traffic.ts'
 
-/** Of each step, a replay keeps this many messages that move records, and this many others. */
+/** The number of messages with records, and of other messages, that a replay keeps per step. */
 const [MAX_ORDINARY, MAX_NOTABLE] = [6, 6]
 
 /** Selects the messages for a step of a replay: the last few that have ended since the previous one. */

@@ -4,7 +4,7 @@ import { FAULT_INJECTED } from '../model/recording.ts'
 
 /** The feed of a run that reports its own faults. */
 export class RunFeed extends EventFeed {
-  /** The version of the latest item that is more than routine. */
+  /** The version of the latest notable item. */
   notableVersion = 0
 
   override note(atMs: number, kind: string, line: EventLine): void {
@@ -12,7 +12,6 @@ export class RunFeed extends EventFeed {
     if (line[0] !== 'info') this.notableVersion = this.version
   }
 
-  /** Reports that a fault was injected. */
   noteFault(atMs: number, text: string): void {
     this.note(atMs, FAULT_INJECTED, ['problem', text])
   }

@@ -22,7 +22,7 @@ export interface ApplicationMap {
 export interface ApplicationFlow extends FlowCount {
   /** Records per second. */
   readonly rate: number
-  /** Up to 5 s late. Absent if no request had records. */
+  /** May be up to 5 s late. Absent if no request had records. */
   readonly firstRecordMs?: number
   /** Empty for a producer or a share consumer. */
   readonly fetchedByPartition?: readonly (readonly [partition: number, records: number])[]

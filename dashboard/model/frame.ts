@@ -95,7 +95,7 @@ export interface ReplicaState {
   readonly down?: Exclude<ProcessState, 'running'>
   /** The last state that the broker reported; null if it has reported none. */
   readonly log: LogState | null
-  /** Set while it acts as the leader after it has been replaced: the ISR in its own metadata. */
+  /** Set while a replaced leader still acts as the leader: the ISR in its stale metadata. */
   readonly staleIsr?: readonly number[]
   /** Set for a short time after the log's end offset moved back. */
   readonly truncation?: {

@@ -10,7 +10,7 @@ export type IncidentKind = 'lost' | 'duplicated' | 'skipped' | 'repeated'
 
 /** A loss or a duplicate in one partition, which the picture points at. */
 export interface IncidentState {
-  /** Increases with `atMs`. */
+  /** IDs increase with `atMs`. */
   readonly id: number
   readonly kind: IncidentKind
   readonly atMs: number

@@ -19,6 +19,6 @@ export interface GroupCounts {
   readonly processed: number
   /** Not processed or held by a member, although a later record of its partition was processed. */
   readonly skipped: number
-  /** The times that a record was processed beyond the first. */
+  /** The number of times that records were processed again. */
   readonly repeated: number
 }

@@ -6,7 +6,6 @@ import type { MessageDetail } from '../../failures/history/traffic.ts'
 /** The feed kind of the moment when a fault is injected. The timeline marks these items. */
 export const FAULT_INJECTED = 'fault.injected'
 
-/** A finished run. */
 export interface Recording {
   /** In time order. The first patch applies to the empty frame. */
   readonly steps: readonly RecordingStep[]
@@ -15,7 +14,7 @@ export interface Recording {
   readonly outcome: RecordedOutcome
   /** Set if the run is a failed test. */
   readonly trace?: TraceDetails
-  /** Which run this is, and what the recording lacks. */
+  /** Notes that identify the run, and say which data the recording omits. */
   readonly notes: readonly string[]
 }
 

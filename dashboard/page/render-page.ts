@@ -15,7 +15,6 @@ interface DocumentParts {
   readonly hasWorker?: boolean
 }
 
-/** The dashboard as one self-contained HTML page. */
 export function renderPage(data: PageData): string {
   return renderApplication(data, [renderNotices('app-notices.txt')])
 }

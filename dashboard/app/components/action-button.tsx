@@ -36,7 +36,7 @@ export function ActionButton({ verb, target, call, onSend }: ActionButtonProps):
 interface ProcessButtonsProps {
   /** Such as `broker 1`. */
   readonly target: string
-  /** Its path in the control API, such as `/brokers/1`. */
+  /** The path of the broker or worker in the control API, such as `/brokers/1`. */
   readonly path: string
   readonly process: ProcessState
 }

@@ -9,7 +9,7 @@ interface ConfirmDialogProps {
   readonly title: string
   /** The text of the confirming button. */
   readonly verb: string
-  /** Names what will be lost. It makes the action a destructive one. */
+  /** Describes the data that the action deletes. If set, the action is shown as destructive. */
   readonly loss?: string
   readonly isDisabled?: boolean
   /** Resolves with the success message once the cluster has confirmed the change. */
@@ -18,7 +18,7 @@ interface ConfirmDialogProps {
   readonly children?: ComponentChildren
 }
 
-/** Asks before a change to the cluster. If the cluster rejects it, the dialog stays open. */
+/** Asks for confirmation of a cluster change. If the cluster rejects it, the dialog stays open. */
 export function ConfirmDialog(props: ConfirmDialogProps): JSX.Element {
   const { title, verb, loss, isDisabled, onConfirm, onClose, children } = props
   const { reportError, reportSuccess } = useDashboard()

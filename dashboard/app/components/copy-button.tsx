@@ -6,13 +6,12 @@ import { Icon } from './icon.tsx'
 const CONFIRMATION_MS = 2000
 
 interface CopyButtonProps {
-  /** A function is called at the click. */
+  /** If this is a function, the button calls it when it is clicked. */
   readonly text: string | (() => string)
-  /** Such as `Copy link`. */
   readonly label: string
 }
 
-/** Shows the text for copying by hand where the page may not use the clipboard, as over HTTP. */
+/** Falls back to showing the text if the clipboard API is unavailable, as it is over HTTP. */
 export function CopyButton({ text, label }: CopyButtonProps): JSX.Element {
   const [isCopied, setIsCopied] = useState(false)
   const [shown, setShown] = useState<string | null>(null)

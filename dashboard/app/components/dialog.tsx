@@ -10,8 +10,8 @@ interface DialogProps {
 }
 
 /**
- * A modal dialog. A link or a `.closes` element in it closes it. So does a click beside it, unless
- * the viewer has entered something.
+ * A modal dialog. It closes on a click on a link or a `.closes` element inside it, and on a click
+ * on the backdrop unless the viewer has entered text.
  */
 export function Dialog({ title, class: name, onClose, children }: DialogProps): JSX.Element {
   const id = useId()

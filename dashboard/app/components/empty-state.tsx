@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact'
 
 interface EmptyStateProps {
   readonly title: string
-  /** What the viewer can do about it. */
+  /** Advice for the viewer. */
   readonly children?: ComponentChildren
 }
 

@@ -10,7 +10,7 @@ interface MenuProps {
   readonly isIconOnly?: boolean
   /** Replaces the class of the button that opens the menu. */
   readonly class?: string
-  /** They exist only while the menu is open, so a dialog belongs beside the menu. */
+  /** The items are mounted only while the menu is open, so render a dialog outside the menu. */
   readonly children: ComponentChildren
 }
 
@@ -67,7 +67,7 @@ export function Menu({ label, icon, isIconOnly, class: name, children }: MenuPro
   )
 }
 
-/** Puts the box below its button, or above if only that fits, and keeps it in the window. */
+/** Positions the menu below its button, or above if only that fits, and inside the window. */
 function place(box: HTMLElement, anchor: HTMLElement): void {
   const { top, right, bottom } = anchor.getBoundingClientRect()
   const { offsetWidth: width, offsetHeight: height } = box

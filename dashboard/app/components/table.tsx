@@ -6,7 +6,7 @@ export interface DataTableColumn<Row> {
   readonly cell: (row: Row) => ComponentChildren
   /** `number` is right-aligned, and `text` is user text that may wrap anywhere. */
   readonly kind?: 'number' | 'text'
-  /** A phone does not show the column. */
+  /** Hides the column on a narrow screen. */
   readonly isSecondary?: boolean
 }
 

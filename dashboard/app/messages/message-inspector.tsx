@@ -9,7 +9,7 @@ import { outline } from './outline.ts'
 export interface MessageInspectorProps {
   /** Null if the message is not kept. */
   readonly detail: MessageDetail | null
-  /** Adds the sender, the receiver and the status. */
+  /** If set, the inspector also shows the sender, the receiver and the status. */
   readonly message?: MessageState | undefined
   /** Replaces the sentence that explains a null `detail`. */
   readonly missingText?: string

@@ -15,7 +15,7 @@ interface Selection {
   readonly missingText?: string
 }
 
-/** The props with which a live page or a replay inspects messages. `load` must be stable. */
+/** Returns the message inspector's props for a live page or a replay. `load` must be stable. */
 export function useInspector(
   { messages }: Frame,
   load: (id: number) => Promise<MessageDetail | null>,

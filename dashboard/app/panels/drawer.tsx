@@ -32,7 +32,7 @@ interface DrawerButtonProps {
   readonly onChange: (isOpen: boolean) => void
 }
 
-/** It counts the active faults, so that a closed drawer cannot hide one. */
+/** The button shows the number of active faults, so that a closed drawer cannot hide a fault. */
 export function DrawerButton({ isOpen, onChange }: DrawerButtonProps): JSX.Element {
   const count = useDashboard().frame.faults.length
 

@@ -88,7 +88,7 @@ function post(path: string, body: object): Promise<unknown> {
   return request({ method: 'POST', path: `control/${path}`, body })
 }
 
-/** `optional` lets the viewer undo a fault that has not fired. */
+/** `optional` lets the viewer remove a fault that has not fired, without an error. */
 function inject(path: string, fault: object): Promise<unknown> {
   return post(path, { ...fault, optional: true })
 }

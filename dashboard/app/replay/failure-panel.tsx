@@ -9,11 +9,11 @@ import { linkTo } from '../state/location.ts'
 interface FailurePanelProps {
   readonly recording: Recording
   readonly trace: TraceDetails
-  /** Called when the reader follows a link, whose number is that of the last step. */
+  /** Called when the reader follows a link to the evidence. */
   readonly onFollow: () => void
 }
 
-/** The head of a trace: why the test failed, and links to the evidence. */
+/** Shows why the traced test failed, with links to the evidence. */
 export function FailurePanel({ recording, trace, onFollow }: FailurePanelProps): JSX.Element {
   const texts = Object.entries({ Failure: trace.failure, Diagnosis: trace.diagnosis })
   const records = trace.records.filter(({ marker }) => marker === undefined)

@@ -1,4 +1,4 @@
-/** Simulated time per real time. `auto` is slow motion while there is something to watch. */
+/** The ratio of simulated to real time. `auto` slows down while there is activity to watch. */
 export type Speed = number | 'auto'
 
 export function formatSpeed(speed: Speed): string {

@@ -9,7 +9,6 @@ interface OutcomePanelProps {
   readonly onSelect: (atMs: number) => void
 }
 
-/** The verdict and its explanation. */
 export function OutcomePanel({ recording, onSelect }: OutcomePanelProps): JSX.Element {
   const { verdict, summary, details, timeline, violationMs } = recording.outcome
   const [headline, ...rest] = summary.split('\n')

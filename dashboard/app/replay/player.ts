@@ -14,7 +14,7 @@ export interface ReplayPlayer {
   readonly isPlaying: boolean
   /** Moves to a step, and pauses. */
   readonly seek: (step: number) => void
-  /** Moves to the previous (-1) or next (1) step with a notable event, or else to that end. */
+  /** Moves to the previous (-1) or next (1) notable step, or else to the first or last step. */
   readonly skip: (direction: -1 | 1) => void
   readonly toggle: () => void
 }
@@ -59,7 +59,7 @@ export function usePlayer(replay: Replay, openingStep: number): ReplayPlayer {
   return player
 }
 
-/** Leaves a key to the browser or to the focused control if it has a meaning there. */
+/** Ignores a key that the browser or the focused control already handles. */
 function handleKey(event: KeyboardEvent, player: ReplayPlayer, lastStep: number): void {
   const { key, shiftKey, altKey, ctrlKey, metaKey, target } = event
   const isIn = (selector: string): boolean => target instanceof Element && target.matches(selector)

@@ -18,7 +18,6 @@ interface ReplayAppProps {
   readonly guide?: JSX.Element
 }
 
-/** The page of a finished run. */
 export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Element {
   const { trace } = recording
   const replay = useMemo(() => new Replay(recording), [recording])

@@ -65,7 +65,7 @@ export class Replay {
     return this.frames.length - 1
   }
 
-  /** The violation; or else the end of a run that did not pass, or the step before the first fault. */
+  /** The step of the violation, or else the one before a passed run's first fault, or the last. */
   get openingStep(): number {
     const violation = this.marks.find(({ kind }) => kind === 'violation')
     const [fault] = this.marks
@@ -79,7 +79,7 @@ export class Replay {
     return step === -1 ? this.lastStep : step
   }
 
-  /** The cluster at this step, and what had happened until then. */
+  /** The frame at this step, and the feed up to it. */
   stateAt(step: number): Pick<Dashboard, 'frame' | 'feed' | 'lagHistory'> {
     const items = this.#feeds.slice(0, step + 1).flat()
     const feed = [...new Map(items.map((item) => [item.id, item])).values()]
@@ -99,7 +99,7 @@ export class Replay {
   }
 }
 
-/** Has a point for every step, whereas a live history skips frames and forgets old ones. */
+/** Keeps a point for every step, whereas the live history skips frames and drops old points. */
 class RecordedLag extends LagHistory {
   readonly #frames: readonly Frame[]
 

@@ -15,7 +15,7 @@ interface StepLinkProps {
   readonly lastStep: number
 }
 
-/** Keeps the fragment's `step`, which counts from 1, and the player in agreement. */
+/** Synchronizes the player with the URL fragment's `step` parameter, which starts at 1. */
 export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
   const { step, isPlaying, seek } = player
   const { trace } = useDashboard()

@@ -14,7 +14,7 @@ export interface Dashboard {
   /** Oldest first. */
   readonly feed: readonly FeedItem[]
   readonly lagHistory: LagHistory
-  /** Set in the trace of a test. It covers all steps. */
+  /** Set only in the trace of a test. The details cover all steps. */
   readonly trace?: TraceDetails
   /** See `StreamMessage.isBusy`. */
   readonly isBusy?: boolean

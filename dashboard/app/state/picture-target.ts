@@ -1,6 +1,6 @@
 import type { MessageEndpoint } from '../../../failures/history/traffic.ts'
 
-/** A part of the flow view's picture that the viewer can act on. */
+/** A node, client or link in the flow view that the viewer can act on. */
 export type PictureTarget =
   | { readonly kind: 'node'; readonly id: number }
   | { readonly kind: 'client'; readonly id: string }

@@ -14,7 +14,7 @@ export interface ServerCall {
 }
 
 export interface Polled<Value> {
-  /** The last successful response; null before the first. */
+  /** The last successful response; null until one has arrived. */
   readonly value: Value | null
   readonly error: string | null
 }

@@ -3,7 +3,7 @@ import type { FramePartition } from '../../model/frame.ts'
 import { useDashboard } from './context.ts'
 import { request } from './requests.ts'
 
-/** A broker reports a limited number of tails, so a view requests those that it lacks. */
+/** A broker reports a limited number of log tails, so a view requests the ones that it needs. */
 export function useTails(shown: readonly FramePartition[]): void {
   const hasServer = useDashboard().page.features !== null
   const missing = hasServer ? shown.filter(lacksTail).map(({ id }) => id) : []

@@ -18,11 +18,11 @@ export interface View {
   readonly name: ViewName
   readonly title: string
   readonly Component: () => JSX.Element | null
-  /** Whether the page has the data for it. */
+  /** Whether the page has the data that the view needs. */
   readonly exists: (state: PageState, name: ViewName) => boolean
   /** The course links to the view once it has taught this concept. */
   readonly concept?: Concept
-  /** Whether it takes exactly the visible area, instead of scrolling. */
+  /** Whether the view fills the visible area exactly, instead of scrolling. */
   readonly isFitted?: boolean
 }
 

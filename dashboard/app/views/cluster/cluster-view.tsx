@@ -16,7 +16,7 @@ import { LogLegend } from './replica-log.tsx'
 
 const CARDS_PER_PAGE = 12
 
-/** Selecting it, as a lesson about controllers does, shows the quorum. */
+/** Selecting this topic shows the controller quorum. A lesson about controllers does that. */
 const METADATA_TOPIC = '__cluster_metadata'
 
 export function ClusterView(): JSX.Element {
@@ -36,7 +36,7 @@ export function ClusterView(): JSX.Element {
     (node) => showsQuorum || node.isBroker || node.process !== 'running',
   )
   const { items: nodes, pager } = usePage(listed, CARDS_PER_PAGE, 'nodes')
-  // A node that has not reported counts as a voter, unless none has.
+  // A node that has not reported its role counts as a voter, unless no node has reported one.
   const isKnown = frame.nodes.some(({ quorum }) => quorum !== null)
   const voters = frame.nodes.filter(({ quorum }) => quorum?.isVoter ?? isKnown)
   const running = voters.filter(({ process }) => process === 'running').length

@@ -21,7 +21,7 @@ export interface OffsetRun extends Axis {
   readonly epoch: number | null
 }
 
-/** Shows the end of the logs, and reaches back as far as they differ or are not stable. */
+/** The axis ends at the log end, and extends back over all divergent or unstable offsets. */
 export function axisOf(replicas: readonly ReplicaState[]): Axis {
   const logs = replicas.flatMap(({ log }) => log ?? [])
   if (logs.length === 0) return { from: 0, to: MIN_SPAN }
@@ -57,7 +57,7 @@ export function epochsOf(
   )
 }
 
-/** The offsets to label, so that their digits do not run together. */
+/** The offsets to label, spaced so that the labels do not overlap. */
 export function ticksOf({ from, to }: Axis): readonly number[] {
   const step = Math.ceil(((to - from) * (String(to).length + 1)) / RULER_CHARACTERS)
   const offsets = Array.from({ length: to - from }, (_, index) => from + index)

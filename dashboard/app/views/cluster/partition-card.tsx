@@ -94,7 +94,7 @@ function Truncation({ replica }: { readonly replica: ReplicaState }): JSX.Elemen
   )
 }
 
-/** The cells as text, for a keyboard, a touch screen and a screen reader. */
+/** Lists the log's cells as text, for keyboards, touch screens and screen readers. */
 function Records({ partition: { id, replicas } }: PartitionCardProps): JSX.Element {
   const [isOpen, setIsOpen] = useState(false)
   const tails = isOpen ? replicas.map(({ log }) => log?.tail?.cells ?? []) : []

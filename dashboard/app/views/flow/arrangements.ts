@@ -11,7 +11,7 @@ import {
 import { bottomOf, clamp, rightOf, sum, type Rect, type Size } from './geometry.ts'
 import type { Participant, Team } from './participants.ts'
 
-/** The thickness of a gutter that has room for a dot, or for a label of one line. */
+/** The width of a gutter that has room for a message dot, or for a one-line label. */
 const RAIL = 1.3
 const GAP = 0.3
 const NODE_HEIGHT = 2.3
@@ -24,7 +24,7 @@ const GROUP_HEIGHT = 7.8
 const ROOMY_PRODUCER_WIDTH = 13
 const ROOMY_CLIENTS_HEIGHT = 14.5
 
-/** Everything that the picture should show. */
+/** The nodes and clients that the picture should show. */
 export interface Cast extends BrokerInput {
   /** Controllers, and brokers without a replica in the picture. */
   readonly others: readonly NodeState[]
@@ -36,12 +36,12 @@ export interface Cast extends BrokerInput {
 export interface Arrangement {
   /** The direction in which records flow, or the ring of the quorum. */
   readonly kind: 'across' | 'down' | 'quorum'
-  /** It is higher than the view if the picture has to scroll. */
+  /** The height exceeds that of the view if the picture has to scroll. */
   readonly size: Size
   readonly nodes: readonly NodeBox[]
   readonly producers: readonly ClientBox[]
   readonly teams: readonly TeamBox[]
-  /** The space around the brokers. It has no cells, and messages never leave it. */
+  /** The margins around the brokers. They contain no log cells, and messages travel only in them. */
   readonly gutters: Readonly<Record<'top' | 'bottom' | 'left' | 'right', Rect>>
 }
 
@@ -99,7 +99,7 @@ export function arrangeDown(cast: Cast, size: Size): Arrangement {
   const nodeRow = isShared || others.length === 0 ? 0 : NODE_HEIGHT + GAP
   const producersWidth = isShared ? width - nodesWidth : width
 
-  // The clients get a share of the height that the densest logs leave.
+  // The clients get a share of the height that remains when the logs are at their densest.
   const forBrokers =
     endOf(placeBrokers(cast, { ...middle, y: 0, height: 0 })) + 2 * cast.brokers.length
   const forClients = size.height - forBrokers - nodeRow - 2 * RAIL
@@ -120,7 +120,7 @@ export function arrangeDown(cast: Cast, size: Size): Arrangement {
     options,
   )
 
-  // The logs grow into the rest, and then the gutters do.
+  // The remaining height goes to the logs first, and then to the gutters.
   const gutterCount = teams.length > 0 ? 2 : 1
   const free = size.height - top - nodeRow - endOf(teams)
   const least = clamp((free - forBrokers) / 5, RAIL, 2.6)

@@ -11,7 +11,7 @@ const MAX_GAP = 4.5
 const TWO_LINE_ROW = 1.75
 const MAX_ROW = 5.5
 const MIN_CELL = 2.9
-/** Long text is shortened to keep this many columns: enough for where logs diverge and end. */
+/** Cell text is shortened to keep this many columns, which show where logs diverge and end. */
 const MIN_COLUMNS = 8
 /** The number of columns grows in steps, so that a new record rarely moves the others. */
 const COLUMN_COUNTS = [6, 8, 10, 12, 16]
@@ -31,11 +31,11 @@ const DENSEST: Density = { rulers: 'none', isTerse: true, minRow: 1.2 }
 export interface NodeBox {
   readonly node: NodeState
   readonly rect: Rect
-  /** The place of its name, state and controls. */
+  /** The area for the node's name, state and controls. */
   readonly header: Rect
-  /** Set if its controls have no room, so that the whole box is the button of its menu. */
+  /** Set if the controls do not fit, in which case a click on the box opens its menu. */
   readonly isFolded?: boolean
-  /** Set if it has room only for a name like B1. */
+  /** Set if only a short name such as B1 fits. */
   readonly isAbbreviated?: boolean
   readonly rows: readonly RowBox[]
 }
@@ -71,7 +71,7 @@ export interface BrokerInput extends Pick<
   readonly hasControls: boolean
 }
 
-/** One band for each broker, from the top of `area`. They exceed its height if no density fits. */
+/** Stacks one band per broker from the top of `area`. The bands overflow if no density fits. */
 export function placeBrokers(input: BrokerInput, area: Rect): readonly NodeBox[] {
   for (const density of DENSITIES) {
     const { boxes, fits } = placeAtDensity(input, area, density)

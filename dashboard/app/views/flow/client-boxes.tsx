@@ -11,7 +11,7 @@ import { Cell } from './record-cell.tsx'
 
 interface ClientProps {
   readonly box: ClientBox
-  /** The corner of the element that contains it. */
+  /** The top left corner of the parent element. */
   readonly origin?: Point
 }
 

@@ -38,7 +38,7 @@ export interface ClientBox {
   readonly participant: Participant
   readonly rect: Rect
   readonly noteLines: number
-  /** `folded` controls take no room: the whole box is the button of its menu. */
+  /** `folded` controls take no space: a click anywhere on the box opens its menu. */
   readonly controls: 'beside' | 'below' | 'folded'
   readonly note: string
   readonly tray: Tray | null
@@ -60,7 +60,7 @@ export interface TeamBox {
   readonly members: readonly ClientBox[]
 }
 
-/** The widest button of each client that has any. */
+/** The widest button of each client that has buttons. */
 export type ClientButtons = ReadonlyMap<MessageEndpoint | null, keyof typeof CONTROLS_WIDTHS>
 
 export interface ClientOptions {

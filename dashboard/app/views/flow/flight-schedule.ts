@@ -2,19 +2,19 @@ import type { Frame } from '../../../model/frame.ts'
 import type { MessageState } from '../../../../failures/history/traffic.ts'
 import { clamp } from './geometry.ts'
 
-/** In real milliseconds, how long a single step takes. */
+/** The real duration of the animation of a single step. */
 export const GLIDE_MS = 450
-/** In real milliseconds, how long a message stays where it arrived or was lost. */
+/** The real time for which a message stays visible where it arrived or was lost. */
 const [LINGER_MS, LINGER_PROBLEM_MS] = [120, 700]
-/** In real milliseconds, how long a record is in sight, even if it arrives sooner. */
+/** The minimum real time for which a record is visible, even if it arrives sooner. */
 const MIN_SHOWN_MS = 110
-/** A flight that takes less time in the cluster is stretched. */
+/** The animation of a message with a shorter latency is stretched, so that it can be seen. */
 const MIN_EXACT_MS = 20
-/** The real duration of a stretched flight. It shrinks while many flights are waiting. */
+/** The real duration of a stretched animation, and the most that a backlog can speed it up. */
 const [STRETCHED_MS, MAX_HURRY] = [600, 2.5]
-/** The most real time that counts between two paints, so that a stalled page skips no flight. */
+/** Caps the elapsed time between two paints, so that a stalled page skips no animation. */
 const MAX_STEP_MS = 100
-/** The longest wait for a stretched flight, in flights. */
+/** The maximum number of stretched animations that a message waits for. */
 const MAX_BACKLOG = 10
 const MAX_SCHEDULED = 60
 export const MAX_FLIGHTS = 24
@@ -38,7 +38,7 @@ export interface Moment {
   readonly isShown: (message: MessageState) => boolean
 }
 
-/** `start` and `end` are in units of one stretched flight. */
+/** `start` and `end` are multiples of the duration of one stretched animation. */
 interface Stretched {
   readonly message: MessageState
   readonly start: number
@@ -46,13 +46,13 @@ interface Stretched {
 }
 
 /**
- * Decides where each message is drawn. A flight that is long enough follows the playhead exactly.
- * The others are stretched: each one starts after the flights that may have caused it have arrived.
+ * Schedules the animation ("flight") of each message. A slow message follows the playhead exactly.
+ * A fast one is stretched, and starts after the messages that may have caused it have arrived.
  */
 export class FlightSchedule {
   #stretched: Stretched[] = []
   #clock = 0
-  /** While it is set, new flights are skipped, so that those that are drawn belong together. */
+  /** While this is set, new messages are skipped, so that the drawn ones stay consecutive. */
   #isFull = false
   #seen = new Set<number>()
   #last: Moment | null = null

@@ -9,14 +9,14 @@ import type { Layout } from './layout.ts'
 import { routesOf, spotOf, type MessagePath } from './routes.ts'
 import { Token } from './token.tsx'
 
-/** The share of its path after which a blocked or lost message stops. */
+/** The fraction of its path at which a blocked or lost message stops. */
 const BARRIER = 0.2
 const COORDINATED: readonly Concept[] = ['group', 'controller', 'transaction']
 
 interface FlightsProps {
   readonly layout: Layout
   readonly showsRoutine: boolean
-  /** Draws each message at rest, in the middle of an arrow. */
+  /** Disables the animation, and draws each message in the middle of an arrow. */
   readonly isStill: boolean
   readonly selected: number | null
   readonly onSelect: (id: number) => void
@@ -109,7 +109,7 @@ function Trails({ size, tokens }: TrailsProps): JSX.Element {
   )
 }
 
-/** The blocked messages of one sender would pile up, so the last one stands for all of them. */
+/** Keeps only the last blocked message of each sender, because they would overlap. */
 function thinOutBlocked(flights: readonly Flight[]): readonly Flight[] {
   const blocked = flights.filter(({ message }) => message.status === 'blocked')
   const bySender = new Map(blocked.map((flight) => [flight.message.from, flight]))
@@ -117,7 +117,7 @@ function thinOutBlocked(flights: readonly Flight[]): readonly Flight[] {
   return [...bySender.values(), ...flights.filter((flight) => !blocked.includes(flight))]
 }
 
-/** Records and errors need no introduction, unlike the requests that only have an API's name. */
+/** Whether the course has taught enough to show the message. Records and errors come first. */
 function isIntroduced(
   { kind, isResponse, error, partitions }: MessageState,
   taught: Layout['taught'],

@@ -83,7 +83,7 @@ interface PagerProps extends Pick<FlowBarProps, 'onPage'> {
   readonly page: PartitionPage
 }
 
-/** The first page follows the last. */
+/** Paging wraps around from the last page to the first. */
 function Pager({
   page: { partitions, index, size, total },
   onPage,

@@ -43,7 +43,7 @@ export function FlowView(): JSX.Element {
   const { nodes, topics, partitions, groups, workers, clients, cuts, incidents } = frame
   const subject = useMemo(() => parseSubject(id, frame), [id, topics, groups])
   const taught = useMemo(() => dashboard.taught, [dashboard.taught?.join()])
-  // A new incident ends the viewer's choice of a page, so that the picture turns to it.
+  // A new incident resets the viewer's page selection, so that the picture shows the incident.
   const scope = `${id} ${incidents.at(-1)?.id}`
   const options = {
     subject,
@@ -100,7 +100,7 @@ interface MessageChoices {
   readonly onRoutine: (isShown: boolean) => void
 }
 
-/** The view keeps these choices itself, unless the page supplies them. */
+/** The view holds this state itself, unless the page supplies it. */
 function useMessageChoices(): MessageChoices {
   const { showsRoutine, selectedMessage, onSelectMessage } = useDashboard()
   const [ownSelection, setOwnSelection] = useState<number | null>(null)

@@ -102,7 +102,7 @@ function lengthOf(path: Path): number {
   return sum(path.map((point, index) => distance(path[index - 1] ?? point, point)))
 }
 
-/** The point after `share` of the path's length. */
+/** The point at the fraction `share` of the path's length. */
 export function pointAt(path: Path, share: number): Point {
   let left = lengthOf(path) * share
   let from = path[0] ?? { x: 0, y: 0 }

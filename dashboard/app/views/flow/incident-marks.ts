@@ -2,7 +2,7 @@ import type { ReplicaState } from '../../../model/frame.ts'
 import type { IncidentKind, IncidentState } from '../../../model/incident.ts'
 import type { RecordCell } from '../../../../failures/history/traffic.ts'
 
-/** The word on a marked cell. */
+/** The label of a cell that an incident affects. */
 export const MARKS: Readonly<Record<IncidentKind, string>> = {
   lost: 'lost',
   duplicated: 'copy',

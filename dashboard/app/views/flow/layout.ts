@@ -20,12 +20,12 @@ const MIN_WIDTH_ACROSS = 52
 const MAX_SCALE = 1.45
 
 export interface Layout extends Arrangement {
-  /** The factor by which the whole picture is enlarged. All lengths are before that. */
+  /** The zoom factor of the whole picture. All other lengths are unscaled. */
   readonly scale: number
   readonly page: PartitionPage
   readonly showsFollowers: boolean
   readonly taught: Taught
-  /** What has no room, such as "26 of 40 producers". */
+  /** Describes the items that do not fit, such as "26 of 40 producers". */
   readonly omitted: readonly string[]
 }
 

@@ -10,7 +10,7 @@ import { clientsOf } from './routes.ts'
 const HANDLE = 1.86
 const MAX_LINKS_WITH_HANDLES = 6
 const HANDLE_SHARES = [0.5, 0.6, 0.4, 0.7, 0.3, 0.8, 0.2, 0.9, 0.1]
-/** On lines that begin together, only the far end tells them apart. */
+/** Candidate button positions near the far end, which distinguishes lines with a common start. */
 const FAR_SHARES = [0.93, 0.88, 0.8, 0.7, 0.6, 0.5]
 
 export interface PictureLink {
@@ -116,7 +116,7 @@ export function handlesOf(links: readonly PictureLink[], layout: Layout): readon
   for (const link of links.toReversed()) {
     const { kind, from, to, path } = link
     const isOnRail = layout.kind === 'down' && path.length > 2
-    // Where the lines of several senders share a rail, a button would not tell which one it cuts.
+    // Where several senders' lines overlap in a gutter, a button would not show which link it cuts.
     const isShared = isOnRail && (kind !== 'produce' || layout.producers.length > 1)
     const isTangled = links.filter((each) => each.kind === kind).length > MAX_LINKS_WITH_HANDLES
     // A button among the producers' lines would seem to belong to one of them.

@@ -10,10 +10,9 @@ export interface OffsetColumn {
 }
 
 /**
- * What a log has in a column.
- * - `unknown`: one offset that is older than the tail in the frame.
- * - `elided`: several offsets for which there is no room.
- * - `gap`: removed by compaction. `deleted`: before the log start offset.
+ * The content of a log in one column.  `unknown` is an offset older than the frame's tail, `elided`
+ * is a range that does not fit, `gap` was removed by compaction, and `deleted` is below the log
+ * start offset.
  */
 export type Slot =
   | { readonly kind: 'record'; readonly cell: LogCell }
@@ -45,7 +44,8 @@ export function columnsOf(
   if (pinned.length === 0 && isInSight(newest)) return newest
   const exact = columnsBefore(partition, end, count)
   if (isInSight(exact)) return exact
-  // In order of importance: where the logs end and part, and then what precedes the ends.
+  // In order of priority: the offsets where the logs end or diverge, and then those before the
+  // ends.
   const lasts = [leaderEnd, ...ends, ...stops].map((each) => each - 1)
   const cuts = replicas.flatMap(({ truncation }) => (truncation ? truncation.from - 1 : []))
   const wanted = [end - 1, ...pinned, stop, stop - 1, ...cuts, ...lasts]
@@ -125,7 +125,7 @@ export function slotOf({ start, end, tail }: LogState, { from, to }: OffsetColum
   return isSingle ? { kind: 'record', cell } : { kind: 'elided' }
 }
 
-/** The boundary before an offset, in columns from the left. It is negative if it is out of sight. */
+/** The position of an offset's left edge, in columns. It is negative if the offset is not shown. */
 export function positionOf(columns: readonly OffsetColumn[], offset: number): number {
   const index = columns.findIndex(({ to }) => offset < to)
   const column = columns[index]

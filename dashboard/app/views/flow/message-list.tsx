@@ -36,7 +36,7 @@ interface MessageListProps {
   readonly onSelect: (id: number) => void
 }
 
-/** The list stands still while the pointer or the focus is in it. */
+/** The list stops updating while it has the pointer or the focus. */
 export function MessageList({
   messages,
   nodes,

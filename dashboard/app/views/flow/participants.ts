@@ -25,7 +25,7 @@ export interface Participant {
   /** Whether it both produces and consumes. */
   readonly hasBothRoles?: boolean
   readonly process: ProcessState
-  /** It exchanges records with all partitions of these topics, and with these partitions. */
+  /** The client produces to or consumes from all partitions of `topics`, and `partitions`. */
   readonly topics: readonly string[]
   readonly partitions: readonly string[]
 }
@@ -102,8 +102,8 @@ export function participantsOf(
 }
 
 /**
- * The workers with a task among the `writers`, and with them the idle ones, to which it may move.
- * A simulated worker has a `client`, and exists only in runs that use it.
+ * The workers that run a task among `writers`, plus the idle workers to which a task may move. A
+ * simulated worker has a `client`, and exists only in runs that use it.
  */
 function relatedWorkers(
   workers: readonly WorkerState[],
@@ -151,7 +151,7 @@ function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame
   }
 }
 
-/** It gets no link to a topic in `grouped`, because it may be a former member that has stopped. */
+/** Omits the topics in `grouped`, because the client may be a stopped former group member. */
 function toReader(
   { id, process, produces, consumes, received }: ClientState,
   grouped: ReadonlySet<string>,

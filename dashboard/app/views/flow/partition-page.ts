@@ -11,7 +11,7 @@ export interface PartitionPage {
   readonly total: number
 }
 
-/** Until the viewer chooses a page, it is the first one with the most eventful partition. */
+/** Unless the viewer selects a page, shows the first one with the highest-ranked partition. */
 export function pageOf(
   all: readonly FramePartition[],
   size: number,

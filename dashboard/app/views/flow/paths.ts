@@ -68,7 +68,8 @@ export function pathBetween(from: Port, to: Port, layout: Layout): Path {
     return [start, { ...start, y: bottomOf(top) }]
   }
 
-  // Replication is on the right and the controller on the left. Longer lines run further out.
+  // Replication lines run on the right and controller lines on the left. Longer ones run further
+  // out.
   const isAcross = layout.kind === 'across'
   const side = isAcross && (first < 0 || second < 0) ? 'left' : 'right'
   const step = side === 'left' ? 0.5 : 1.5
@@ -87,7 +88,7 @@ function isAlone({ box }: Port, { kind, gutters }: Layout): boolean {
   return kind === 'down' && box.rows.length === 1 && box.rect.height > gutters.left.height - 0.01
 }
 
-/** From a port to the vertical line at `railX`. */
+/** The path from a port to the vertical line at `railX`. */
 function spurOf(port: Port, side: Side, railX: number, { gutters }: Layout): Path {
   if (port.box.rows.length > 0) {
     const edge = edgeAt(port, side)
@@ -105,7 +106,7 @@ function edgeAt({ box: { rect }, row }: Port, side: Side): Point {
   }
 }
 
-/** From a box above or below a horizontal gutter to the middle of that gutter. */
+/** The segment from a box above or below a horizontal gutter to the gutter's centre line. */
 function enter(rect: Rect, gutter: Rect): readonly [Point, Point] {
   const { x, y } = centreOf(rect)
   return [

@@ -14,7 +14,7 @@ interface PictureProps extends Pick<Frame, 'nodes' | 'cuts'> {
   readonly layout: Layout
 }
 
-/** Everything but the messages. */
+/** Draws the nodes, clients and links. `Flights` draws the messages. */
 export function Picture({ layout, nodes, cuts }: PictureProps): JSX.Element {
   const { producers, teams, taught } = layout
 

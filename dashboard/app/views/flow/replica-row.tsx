@@ -13,7 +13,7 @@ import { factsOf, type Lane, type Note } from './row-layout.ts'
 interface ReplicaRowProps extends RowProps {
   readonly origin: Point
   readonly isCutFromLeader: boolean
-  /** Whether the list of its records opens upwards. */
+  /** Whether the popover that lists the records opens upwards. */
   readonly isLow: boolean
 }
 
@@ -156,7 +156,7 @@ function describeLog(log: LogState | null): string {
   ].join(', ')
 }
 
-/** Everything for which the row has no room, for the keyboard, for touch and for screen readers. */
+/** The details that do not fit in the row. They also serve keyboards, touch and screen readers. */
 function RowDetails({ row, taught }: RowProps): JSX.Element {
   const { partition, columns, lanes } = row
   const lines = columns.flatMap((column) => describeSlot({ row, taught }, column) ?? [])
@@ -234,7 +234,7 @@ function describeLane({ group, isShareGroup, offset }: Lane): string {
   return `${name} ${isShareGroup ? 'starts at' : 'committed'} ${offset}`
 }
 
-/** From the row's left edge to the boundary before an offset. */
+/** The distance from the row's left edge to the left edge of an offset. */
 function distanceTo({ rect, cells, columns, style }: RowBox, offset: number): number {
   return cells.x - rect.x + Math.max(0, positionOf(columns, offset)) * style.cellWidth
 }

@@ -20,18 +20,17 @@ const REPLICA_APIS = new Set([
   'WriteTxnMarkers',
 ])
 
-/** The way of a message, or of the part of it that concerns one partition. */
+/** The path along which a message, or the part of it for one partition, is drawn. */
 export interface MessagePath {
   readonly path: Path
   readonly partition: MessagePartition | null
 }
 
-/** Where a message is drawn. */
 export interface Spot extends Point {
   readonly gutter: Rect
   /**
-   * The point of the label that lies on the path, as shares of the label's size. They equal the
-   * shares of the gutter, so a label that is no larger than the gutter stays inside it.
+   * The label's anchor on the path, as fractions of the label's size. The point has the same
+   * fractions within its gutter, so a label that is no larger than the gutter stays inside it.
    */
   readonly anchor: Point
 }

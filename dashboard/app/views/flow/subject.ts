@@ -1,7 +1,7 @@
 import type { Frame, GroupState, FramePartition } from '../../../model/frame.ts'
 import { isUserTopicOf } from '../partition-totals.ts'
 
-/** What the picture is about. `all` stands for the topics that are not internal. */
+/** The topic, partition, group or quorum that is shown. `all` means all non-internal topics. */
 export type PictureSubject =
   | { readonly kind: 'all' | 'quorum' }
   | { readonly kind: 'topic' | 'partition' | 'group'; readonly name: string }

@@ -6,7 +6,7 @@ import type { ReplicaRowLayout } from './row-layout.ts'
 
 export interface Term {
   readonly name: string
-  /** The class and the text of its sample in the legend. Without one, only the glossary has it. */
+  /** The class and text of the legend's sample. A term without one appears only in the glossary. */
   readonly sample?: readonly [className: string, text: string]
   readonly meaning: string
   /** The term is hidden until the course has taught this concept. */

@@ -20,7 +20,7 @@ interface TokenProps {
   readonly onSelect: (id: number) => void
 }
 
-/** A message on its way. It is never larger than its gutter. */
+/** A message in flight. It is never larger than its gutter. */
 export function Token(props: TokenProps): JSX.Element {
   const { message, partition, taught, isMarked, isStopped, onSelect } = props
   const { x, y, anchor, gutter } = props.spot

@@ -32,7 +32,7 @@ export interface TopicNode {
   readonly partitions: readonly (FramePartition & { readonly rate: number })[]
   readonly edges: Edge[]
   readonly errors: ClientError[]
-  /** Set if the node stands for several topics: the edges of those topics. */
+  /** Set if the node is a stack of several topics: the edges of those topics. */
   readonly stackedEdges?: readonly Edge[]
 }
 
@@ -55,7 +55,7 @@ export interface Edge {
   rate: number | null
   /** Whether the rate includes other groups that read the topic with the same client ID. */
   isRateShared: boolean
-  /** Null if the count cannot be told from that of another service. */
+  /** Null if the count cannot be separated from that of another service. */
   records: number | null
   isActive: boolean
   lastRecordMs: number
@@ -328,7 +328,7 @@ function kindOf({ api }: ClientError): Edge['kind'] {
   return CONSUMER_APIS.has(api) ? 'fetch' : 'lookup'
 }
 
-/** Whether the client has since succeeded with the same topic in the same direction. */
+/** Whether a later request of the client succeeded for the same topic and direction. */
 function resolves(flow: ApplicationFlow, error: ClientError): boolean {
   return (
     flow.clientId === error.clientId &&

@@ -188,8 +188,8 @@ function layOutPart(shape: MapShape): GraphPart {
 }
 
 /**
- * Within a cycle, an edge runs back if it leads towards the sources of the records. Dagre's own
- * depth-first search would unroll the cycles into one long chain.
+ * Within a cycle, an edge that leads towards the producers is a back edge. Dagre's own depth-first
+ * search would unroll the cycles into one long chain.
  */
 function findBackEdges({ nodes, edges }: MapShape): (edge: MapShape['edges'][number]) => boolean {
   const outgoing = Map.groupBy(edges, ({ from }) => from)

@@ -24,7 +24,7 @@ export function MapView(): JSX.Element {
   const { value: application, error } = usePolling<ApplicationMap>('api/application', pollMs)
   const hasFrame = frame.nodes.length > 0
 
-  // Frames arrive more often than the traffic, but only the traffic renders the map again.
+  // Frames arrive more often than traffic reports, and only the latter re-render the map.
   return useMemo(
     () =>
       application === null || !hasFrame ? (
@@ -99,13 +99,13 @@ function ApplicationMap({ application, graph, error }: ApplicationMapProps): JSX
   )
 }
 
-/** A selected stack stays open while the filter's text draws its topics separately. */
+/** A selected stack of topics stays open even if the text filter shows its topics separately. */
 function findNode(graph: Graph, filter: MapFilter, id: string): MapNode | undefined {
   const hasId = (node: MapNode): boolean => node.id === id
   return graph.nodes.find(hasId) ?? visibleGraph(graph, { ...filter, text: '' }).nodes.find(hasId)
 }
 
-/** Gives the focus back to a node when its details close. */
+/** Returns the focus to a node when its details panel closes. */
 function useFocusReturn(id: string | null): void {
   const previous = useRef(id)
 

@@ -23,8 +23,8 @@ export function countUncommitted(
 }
 
 /**
- * Whether the group's current members have fetched records long ago, and have committed nothing.
- * One offset refutes that, because a healthy consumer may process its partitions one by one.
+ * Whether the group's current members fetched records long ago, and have committed no offset. One
+ * committed offset is enough, because a healthy consumer may process its partitions one by one.
  */
 export function isCommitOverdue(
   { firstRecordMs = Infinity, lastRecordMs }: ApplicationFlow,

@@ -91,7 +91,7 @@ export function Viewport({
   )
 }
 
-/** Returns a function that makes the point at the centre stay there through the next render. */
+/** Returns a function that keeps the viewport's centre fixed during the next render. */
 function useKeptCentre(scroller: RefObject<HTMLElement | null>): () => void {
   const restore = useRef<(() => void) | null>(null)
 

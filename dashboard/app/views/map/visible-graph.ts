@@ -70,7 +70,7 @@ export function hasProblem(node: MapNode): boolean {
 export function isAllowed(node: MapNode, { showsInternal, showsIdle }: MapFilter): boolean {
   if (node.kind === 'topic') return showsInternal || !node.isInternal
 
-  // Such as the clients of a Connect worker or a schema registry.
+  // Internal nodes include the clients of Connect workers and schema registries.
   const isInternal =
     node.kind !== 'connector' &&
     node.edges.length > 0 &&

@@ -83,7 +83,7 @@ export function withDefaultEncodings(draft: RecordDraft, subjects: readonly stri
   return { ...draft, key: resolve('key'), value: resolve('value') }
 }
 
-/** A text area turns every line break into LF, so this restores the original's. */
+/** A text area turns every line break into LF, so this restores those of the resent record. */
 export function restoreLineBreaks(text: string, original = ''): string {
   if (text === original.replaceAll(/\r\n?/g, '\n')) return original
 

@@ -18,7 +18,7 @@ export function JsonTree({ json }: { readonly json: string }): JSX.Element {
 
 interface ContainerProps extends JsonMember {
   readonly depth: number
-  /** How many lines it may show before the viewer unfolds anything. */
+  /** The number of lines that are expanded initially. */
   readonly openLines: number
 }
 

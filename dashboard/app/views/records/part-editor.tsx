@@ -10,7 +10,6 @@ import { FoldedSchema } from './folded-schema.tsx'
 const LARGE_LENGTH = 100_000
 
 interface PartEditorProps {
-  /** Such as `Key`. */
   readonly label: string
   readonly part: PartDraft
   readonly subjects?: readonly string[]
@@ -18,7 +17,6 @@ interface PartEditorProps {
   readonly onChange: (change: Partial<PartDraft>) => void
 }
 
-/** Edits a key, a value or the value of a header. */
 export function PartEditor(props: PartEditorProps): JSX.Element {
   const { label, part, subjects = [], rows = 1, onChange } = props
   const { text, isNull, encoding = 'text', original } = part

@@ -23,7 +23,7 @@ export function ProduceButton({ topic, original }: ProduceButtonProps): JSX.Elem
   const [written, setWritten] = useState<Required<Position> | null>(null)
   const title = original === undefined ? 'Produce record' : 'Edit and resend'
 
-  // Resending an old record would change the state of the service that owns the topic.
+  // Resending an old record would change the state of the service that owns an internal topic.
   if (frame.topics.some(({ id, isInternal }) => id === topic && isInternal)) return null
 
   const produce = async (final: RecordDraft): Promise<void> => {

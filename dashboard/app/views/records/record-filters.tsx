@@ -87,12 +87,12 @@ export function RecordFilters({
   )
 }
 
-/** Every field applies at once, except search text, which may cost a read of the whole topic. */
+/** Every field applies immediately except the search text, which may scan the whole topic. */
 function submitChoice({ target }: Event): void {
   const { name, value, form } = target as HTMLInputElement
   if (name === 'search' && value !== '') return
 
-  // A new start adds or removes a required field first.
+  // A change of the start position must add or remove its required field before validation.
   setTimeout(() => form?.checkValidity() === true && form.requestSubmit())
 }
 

@@ -31,7 +31,7 @@ export function schemaLines(schema: string): readonly string[] {
   return lines
 }
 
-/** Null if too many lines differ. The comma that a line gains from its successor is no change. */
+/** Returns null if too many lines differ. A new trailing comma does not count as a change. */
 export function compareLines(
   before: readonly string[],
   after: readonly string[],

@@ -16,7 +16,7 @@ export interface PictureControls {
 
 interface OpenMenu {
   readonly endpoint: MessageEndpoint
-  /** The place of the button that has opened it. */
+  /** The position of the button that opened the menu. */
   readonly anchor: DOMRect
   /** Returns the focus to the machine, whose box may have been replaced meanwhile. */
   readonly onClosed: () => void
@@ -29,7 +29,7 @@ interface ActionsProviderProps {
   readonly children: ComponentChildren
 }
 
-/** The menu lives here, so that it stays open when its machine moves or leaves the picture. */
+/** The provider owns the menu, which therefore stays open when its machine moves or disappears. */
 export function ActionsProvider({ actions, children }: ActionsProviderProps): JSX.Element {
   const { taught, playback } = useDashboard()
   const run = useAction()

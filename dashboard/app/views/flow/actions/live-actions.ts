@@ -15,7 +15,7 @@ import {
 
 const NODE_VERBS: readonly Verb[] = ['kill', 'start', 'pause', 'resume', 'stop', 'restart']
 
-/** Acts through the control API, which can cut a client off but cannot operate its process. */
+/** Uses the control API, which can partition a client from the brokers but cannot stop it. */
 export function liveActions({ nodes, clients, cuts, topics }: Frame): PictureActions {
   const writable = new Set(topics.filter(({ isInternal }) => !isInternal).map(({ id }) => id))
   const machines = [
@@ -29,7 +29,7 @@ export function liveActions({ nodes, clients, cuts, topics }: Frame): PictureAct
     canCut: true,
     lock: null,
     operate: ({ endpoint }, verb) => post(`brokers/${endpoint}/${verb}`),
-    // `optional` lets the viewer heal a cut that has blocked nothing.
+    // `optional` lets the viewer remove a cut that has blocked no traffic, without an error.
     cut: (machine, peers) =>
       post('cuts', { between: [endOf(machine), sideOf(machines, machine, peers)], optional: true }),
     heal: async (machine, peers) => {

@@ -37,7 +37,7 @@ interface MachineMenuProps extends Omit<SectionProps, 'machine'> {
   readonly onClose: () => void
 }
 
-/** A fault or a record closes the menu, so that the viewer sees its effect. A setting does not. */
+/** Injecting a fault or sending a record closes the menu, to reveal the effect. A setting does not. */
 export function MachineMenu({
   actions,
   run,
@@ -47,7 +47,7 @@ export function MachineMenu({
 }: MachineMenuProps): JSX.Element | null {
   const [error, setError] = useState<string | null>(null)
 
-  // A silent client leaves a live picture, which must not discard a half-typed record.
+  // An idle client disappears from a live frame, which must not discard a half-typed record.
   const known = useRef<Machine | undefined>(undefined)
   known.current = actions.machines.find((each) => each.endpoint === endpoint) ?? known.current
   const machine = known.current

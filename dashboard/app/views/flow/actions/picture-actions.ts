@@ -2,16 +2,16 @@ import type { NodeState, ProcessState } from '../../../../model/frame.ts'
 import type { CutState, MessageEndpoint } from '../../../../../failures/history/traffic.ts'
 import type { CUT_PEERS, MachineAction } from '../../../../model/machine-actions.ts'
 
-/** What the viewer can do in the picture. A method rejects with a message for the viewer. */
+/** The actions that the flow view offers. A method rejects with a message for the viewer. */
 export interface PictureActions {
   readonly machines: readonly Machine[]
   readonly cuts: readonly CutState[]
   readonly canCut: boolean
-  /** Why no action is possible at the moment. */
+  /** The reason why all actions are disabled, or null if they are enabled. */
   readonly lock: string | null
   operate(machine: Machine, verb: Verb): Promise<unknown>
   cut(machine: Machine, peers: Peers): Promise<unknown>
-  /** Ends every cut between the two. */
+  /** Removes every network cut between the machine and the peers. */
   heal(machine: Machine, peers: Peers): Promise<unknown>
   send(machine: Machine, record: NewRecord): Promise<unknown>
   /** Omitted if no machine has settings. */
@@ -23,15 +23,15 @@ export type Verb = MachineAction | 'resume' | 'restart' | 'remove'
 /** A node or a client. */
 export interface Machine {
   readonly endpoint: MessageEndpoint
-  /** As in the middle of a sentence, such as `broker 1`. */
+  /** The name as it appears in the middle of a sentence, such as `broker 1`. */
   readonly name: string
   readonly roles: readonly Role[]
   readonly process: ProcessState
-  /** Includes those that do not apply in its current state. */
+  /** All of the machine's actions, including those that its current state rules out. */
   readonly verbs: readonly Verb[]
   readonly sender?: RecordSender
   readonly settings?: readonly Setting[]
-  /** One sentence about its work. */
+  /** One sentence that describes the machine's activity. */
   readonly detail?: string
   readonly error?: string | null
 }
@@ -44,7 +44,7 @@ export type Peers = Machine | PeerGroup
 
 export interface RecordSender {
   readonly topics: readonly string[]
-  /** Set if the page cannot make the producer send, and writes to its topics instead. */
+  /** Set if the page cannot control the producer, and writes to its topics with its own client. */
   readonly usesPageClient?: true
   readonly maxLength?: number
 }
@@ -57,7 +57,7 @@ export interface NewRecord {
 
 export interface Setting {
   readonly name: string
-  /** Set if it is the application's, and not a config of Kafka. */
+  /** Set for an application setting, as opposed to a Kafka config. */
   readonly label?: string
   readonly value: string
   readonly choices: readonly string[]
@@ -80,7 +80,7 @@ export function nodeMachine(node: NodeState, verbs: readonly Verb[]): Machine {
   }
 }
 
-/** A client whose process the viewer cannot operate. */
+/** A client whose process the viewer cannot start or stop. */
 export function clientMachine(name: string, process: ProcessState): Machine {
   return { endpoint: name, name, roles: ['clients'], process, verbs: [] }
 }

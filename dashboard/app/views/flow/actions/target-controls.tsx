@@ -90,7 +90,7 @@ function MachineControls({ controls, machine }: MachineProps): JSX.Element {
   })
 
   const send = async (): Promise<unknown> => {
-    // One tap must not put a made-up record into the topic of a real application.
+    // A single tap must not write a generated record to the topic of a real application.
     if (sender?.usesPageClient === true) return open()
 
     sentCount.current += 1
@@ -176,7 +176,7 @@ function QuickButton({
   )
 }
 
-/** The picture replaces the box of a consumer that joins or leaves a group. The focus follows it. */
+/** Restores the focus when a consumer joins or leaves a group, which replaces its box. */
 function useLastingFocus(target: string): RefObject<HTMLSpanElement | null> {
   const root = useRef<HTMLSpanElement>(null)
 

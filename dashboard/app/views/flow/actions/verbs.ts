@@ -4,7 +4,7 @@ import type { Verb } from './picture-actions.ts'
 interface VerbDescription {
   readonly label: string
   readonly effect: string
-  /** The states in which it applies. Default: all. */
+  /** The process states in which the action is available. Default: all. */
   readonly states?: readonly ProcessState[]
 }
 
@@ -27,7 +27,6 @@ export const VERBS: Readonly<Record<Verb, VerbDescription>> = {
   remove: { label: 'Remove', effect: 'Closes it permanently' },
 }
 
-/** The verb of a machine's power button. */
 export function powerVerb(process: ProcessState): Verb {
   if (process === 'running') return 'kill'
   return process === 'paused' ? 'resume' : 'start'
