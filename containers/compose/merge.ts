@@ -1,4 +1,4 @@
-// How a later Compose file, or a service with `extends`, changes what came before.
+// Compose's merge rules, for a later file and for a service with `extends`.
 import { isYamlMapping, type YamlTags } from '../../src/real/yaml-file.ts'
 
 /** A value that replaces the earlier one instead of being merged. Undefined removes it. */
@@ -15,7 +15,7 @@ export const MERGE_TAGS: YamlTags = {
   '!override': (value) => new Replacement(value),
 }
 
-/** Converts a value, and keeps it a replacement if it is one. */
+/** Converts a value, and preserves its `Replacement` wrapper if it has one. */
 export function convertValue(value: unknown, convert: (value: unknown) => unknown): unknown {
   if (!(value instanceof Replacement)) return convert(value)
   return value.value === undefined ? value : new Replacement(convert(value.value))

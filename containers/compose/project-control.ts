@@ -115,7 +115,7 @@ export class ProjectControl {
     return true
   }
 
-  /** A server stays on the loopback interface unless the user chose its port. */
+  /** An HTTP server binds to the loopback interface unless the user chose its port. */
   #httpOf(cluster: KafkaCluster, name: string, firstPort: number | undefined): HttpOptions {
     const { host = LOOPBACK, allowedHosts } = this.#options
     const http = {
@@ -149,7 +149,7 @@ export class ProjectControl {
       if (url !== null) urls.push(url)
     }
 
-    // The map also shows the clients from before the first viewer.
+    // Count traffic from the start, so that the map includes clients from before the first viewer.
     if (urls.length > 0) running.clusterOf(cluster).components.faults.countTraffic()
 
     const isRequested = dashboard === true || dashboardPort !== undefined

@@ -9,7 +9,7 @@ import type { Project } from '../model/container-spec.ts'
 /** The project's own command gets the path in this variable, and needs no file. */
 export const SOCKET_VARIABLE = 'KAFKETTE_COMPOSE_SOCKET'
 
-/** Returns the function that withdraws it. */
+/** Publishes the socket's path. Returns the function that withdraws it. */
 export function announceSocket(project: Project, path: string): () => void {
   const file = announcementOf(project)
   try {

@@ -77,7 +77,7 @@ function resolveService(
   project: MergedProject,
   links: ReadonlyMap<string, readonly string[]>,
 ): Omit<ContainerSpec, 'exclusion'> {
-  // With `network_mode: service:app`, the ports and names of `app` lead to this service too.
+  // With `network_mode: service:app`, the ports and names of `app` also reach this service.
   const owner = /^service:(.*)/.exec(definition.network_mode ?? '')?.[1] ?? name
   const network = project.services[owner] ?? definition
   const { scope, build, env_file: envFiles = [] } = definition

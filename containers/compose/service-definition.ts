@@ -20,7 +20,7 @@ export interface ServiceDefinition {
   readonly healthcheck?: { readonly test?: readonly string[] }
   readonly working_dir?: string
   readonly ports?: readonly PortRange[]
-  /** Host paths by container path. Null stands for a volume that only an engine has. */
+  /** Host paths by container path. Null is a volume that exists only in a container engine. */
   readonly volumes?: Readonly<Record<string, string | null>>
   /** Top-level names by container path. */
   readonly configs?: Readonly<Record<string, string>>

@@ -26,7 +26,7 @@ const LARGEST_PORT = 65_535
 const NAME = /^[a-zA-Z0-9][\w.-]+$/
 /** A Windows path has a colon of its own. */
 const BIND = /^((?:[a-z]:)?[^:]+):([^:]+)(?::.*)?$/i
-/** The values with which clients leave a field out. */
+/** The values that Docker clients send for a field that is not set. */
 const UNSET: ReadonlySet<unknown> = new Set([
   undefined,
   null,
@@ -39,7 +39,7 @@ const UNSET: ReadonlySet<unknown> = new Set([
   'root',
   'root:root',
 ])
-/** These change nothing that a test can observe here. */
+/** These fields have no effect that a test can observe. */
 const WITHOUT_EFFECT =
   /^(name|Attach\w+|\w*Stdin\w*|ConsoleSize|LogConfig|authConfig|platform|Stop\w+|Volumes|Tmpfs)$/
 
@@ -124,7 +124,7 @@ export function containerOptionsOf(
   }
 }
 
-/** What the request asks for, but the container will not have. */
+/** Warns about the requested features that the container will not have. */
 export function warningsOf(request: CreateRequest): string[] {
   const ignored = [
     ...unreadFields(request, CREATE_REQUEST.entries),

@@ -1,4 +1,4 @@
-// The part of the Docker Engine API that Testcontainers and the docker command need.
+// The subset of the Docker Engine API that Testcontainers and the docker command need.
 import { ServerResponse, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'

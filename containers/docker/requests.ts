@@ -5,7 +5,7 @@ import type { FastifyRequest } from 'fastify'
 import * as v from 'valibot'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 
-/** Clients send null for what they leave out. */
+/** Clients send null for omitted fields. */
 export const TEXT = v.nullish(v.string(), '')
 export const FLAG = v.nullish(v.boolean(), false)
 export const TEXTS = v.nullish(v.array(v.string()), [])
@@ -17,7 +17,7 @@ const FILTERS = v.record(
   v.union([v.array(v.string()), v.record(v.string(), v.boolean())]),
 )
 
-/** The requests whose connections have left HTTP. Node does not read their bodies. */
+/** The requests whose connections were upgraded to a raw stream. Node does not read their bodies. */
 export const upgrades = new WeakMap<
   IncomingMessage,
   { readonly socket: Duplex; readonly body: Buffer }

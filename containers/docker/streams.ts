@@ -1,4 +1,4 @@
-// Sends a process's output, either as an HTTP response or on a connection that has left HTTP.
+// Sends a process's output, either as an HTTP response or on an upgraded connection.
 import type { Duplex, Writable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import type { ContainerLogEntry } from '../engine/container-log.ts'
@@ -10,7 +10,7 @@ const MAX_UNREAD_BYTES = 64 * 2 ** 20
 const PROBE_INTERVAL_MS = 500
 
 export class OutputStream {
-  /** The client's standard input. Null unless the connection has left HTTP. */
+  /** The client's standard input. Null unless the connection was upgraded. */
   readonly input: Duplex | null
   readonly #output: Writable
   readonly #hasTerminal: boolean
@@ -37,7 +37,7 @@ export class OutputStream {
     this.input.once('close', () => clearInterval(probe))
   }
 
-  /** Aborts when the client has gone. */
+  /** Aborts when the client disconnects. */
   get signal(): AbortSignal {
     return this.#closed.signal
   }

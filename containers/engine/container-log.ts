@@ -1,6 +1,6 @@
-// The output of a container, for readers that come at any time.
+// Buffers the output of a container, so that a reader can attach at any time.
 const MAX_BYTES = 8 * 2 ** 20
-/** The heap of an entry, which matters if the lines are short. */
+/** The heap overhead of an entry, which matters if the lines are short. */
 const ENTRY_BYTES = 200
 const NEWLINE = 0x0a
 

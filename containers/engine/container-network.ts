@@ -1,4 +1,4 @@
-// Which containers reach each other, and under which names.
+// Decides which containers can reach each other, and under which names.
 import { join } from 'node:path'
 import { KafketteError } from '../../src/base/errors.ts'
 import { writeAtomically } from '../../src/real/detached-cluster.ts'

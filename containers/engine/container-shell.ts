@@ -34,10 +34,10 @@ export interface ProcessRequest extends ProcessOptions {
 
 export type ProcessResult =
   | { readonly kind: 'exited'; readonly exitCode: number }
-  /** It would block until it is killed. */
+  /** The process would block until it is killed. */
   | { readonly kind: 'idle' }
   | { readonly kind: 'aborted' }
-  /** Kafkette cannot run all of it. */
+  /** The process needs something that Kafkette cannot run. */
   | { readonly kind: 'unsupported'; readonly reason: string; readonly concernsSecurity: boolean }
 
 export async function runProcess(
@@ -75,7 +75,8 @@ export async function runProcess(
     },
     sleep: async (delayMs) => {
       onBlock?.()
-      // A job runs to its end before the script continues, so it would wait for ever.
+      // The shell runs a background job to its end before it continues, so this job would wait
+      // forever.
       if (launch !== undefined && !hasLaunched && shell.jobs.isInJob)
         shell.stop('a background job waits before the server has started; start the server first')
 
@@ -115,7 +116,7 @@ export async function runProcess(
   return { kind: 'unsupported', reason: printable(reason), concernsSecurity }
 }
 
-/** Returns null if the whole process ran. */
+/** Returns why a part of the process did not run, or null if all of it ran. */
 function findGap(outcome: ShellOutcome, skippedProgram: string | null): string | null {
   if (outcome.kind === 'stopped') return locate(outcome.at, outcome.reason)
   return skippedProgram === null ? null : `its result is unknown without ${skippedProgram}`

@@ -66,7 +66,7 @@ export class Container {
   project: RunningProject | null = null
   /** The servers that start when a client first connects. */
   lazyServers: readonly Server[] = []
-  /** Set until its command has launched a server, or has ended. It never rejects. */
+  /** Pending until the command has launched a server or has ended. It never rejects. */
   launching: Promise<void> | null = null
   /** Set while its server is starting. It never rejects. */
   serverStart: Promise<void> | null = null

@@ -1,4 +1,4 @@
-// What the containers of one command share.
+// The state that all containers of one `kafkette` command share.
 import type { Cluster } from '../../fixture/index.ts'
 import type { ServerOptions } from '../servers/plan.ts'
 import { newPassword } from '../servers/rest-process.ts'
@@ -13,7 +13,7 @@ export interface EngineOptions
   extends
     Pick<ServerOptions, 'scratch' | 'protocol' | 'lenient' | 'trustConnectors'>,
     Pick<ProjectRunOptions, 'programs' | 'logLevel' | 'trace'> {
-  /** Tells the user, who may never see a container's log. */
+  /** Prints to the user's terminal, because the user may never see a container's log. */
   readonly print: (subject: string, line: string) => void
 }
 
@@ -22,7 +22,7 @@ export class EngineContext {
   readonly network: ContainerNetwork
   /** For the listeners that only our own clients and nodes use. */
   readonly password = newPassword()
-  /** What a test asked for and did not get, although it may not have noticed. */
+  /** The requests that the engine has rejected. A test may have ignored the error. */
   readonly rejections = new Set<string>()
   /** The latest clusters, also after their containers are gone. */
   readonly clusters: Cluster[] = []
@@ -41,7 +41,7 @@ export class EngineContext {
     this.#printed.add(key)
   }
 
-  /** Fails the command. */
+  /** Records an unsupported image, which makes the `kafkette` command fail. */
   reject(image: string, reason: string): void {
     this.rejections.add(`${image}: ${reason}`)
     this.tell(image, `error: ${reason}`)

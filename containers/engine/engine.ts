@@ -43,7 +43,7 @@ export class Engine extends EngineContext {
     return found
   }
 
-  /** Fails the command, and returns the error for the client. */
+  /** Makes the `kafkette` command fail, and returns the error for the Docker client. */
   rejectImage(given: string): KafketteError {
     const image = given.replace(/^docker\.io\/(library\/)?/, '')
     const [note] = describeUnsupportedServer({ image, command: [] })

@@ -17,7 +17,7 @@ export type ExecRequest = Omit<
   readonly signal?: AbortSignal | undefined
 }
 
-/** Returns the exit code. A command that may have left a restriction out also fails the engine. */
+/** Returns the exit code. If the command may have skipped a security setting, the engine fails too. */
 export async function exec(
   container: Container,
   context: EngineContext,

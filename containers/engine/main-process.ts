@@ -20,7 +20,7 @@ import { watchHealth } from './exec.ts'
 import { launchServers, logReadyLines } from './server-launch.ts'
 import { ZooKeeper } from './zookeeper.ts'
 
-/** Stands for the command that an image has by default. */
+/** A placeholder for the default command of an image. */
 const DEFAULT_COMMAND = ['/entrypoint.sh']
 
 export class MainProcess {
@@ -28,7 +28,7 @@ export class MainProcess {
   readonly #context: EngineContext
   readonly #signal: AbortSignal
   readonly #forwarder = new PortForwarder()
-  /** Resolves when the published ports lead to a server, or never will. */
+  /** Resolves when the published ports reach a server, or when it is certain that they never will. */
   readonly #serving = Promise.withResolvers<void>()
   /** Resolves when the command has launched its server, waits for something, or has ended. */
   readonly #blocked = Promise.withResolvers<void>()
@@ -60,7 +60,7 @@ export class MainProcess {
         this.#blocked.resolve()
       })
 
-    // A container that starts next then finds this one's server starting, and waits for it.
+    // The next container then sees that this one's server is starting, and waits for it.
     await this.#blocked.promise
     return () => this.#release()
   }
@@ -158,7 +158,7 @@ export class MainProcess {
     const { spec, address } = this.#container
     const launch = readLaunch(call, words)
     const { environment: env, files } = launch
-    // The command is running here, so the plan must not take it for an init script.
+    // The command is already running, so the plan must not treat it as an init script.
     const startup = { entrypoint: null, command: null }
     const launched = { ...spec, environment: env, files, launch, startup, healthCheck: [] }
 

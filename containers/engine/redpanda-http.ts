@@ -1,4 +1,5 @@
-// Serves Redpanda's admin API or HTTP Proxy on a published port, as far as a script's curl gets them.
+// Serves the subset of Redpanda's admin API or HTTP Proxy that init scripts use, on a published
+// port.
 import { findRejectionReason } from '../../src/base/request-guard.ts'
 import { createHttpServer, listenHttp } from '../../src/real/http-server.ts'
 import { serverTls } from '../../src/real/tls-settings.ts'
@@ -10,7 +11,7 @@ import { exec } from './exec.ts'
 const STATUS_LENGTH = 3
 const GUARD = { bindHost: LOOPBACK, allowedHosts: [], allowedOrigins: [] }
 
-/** Returns the loopback port that stands for `port` in the container, until the container stops. */
+/** Returns the loopback port that serves the container's `port`, until the container stops. */
 export async function serveRedpandaHttp(
   container: Container,
   context: EngineContext,

@@ -132,7 +132,7 @@ export class RunningServers implements ServerAccess {
     return [...new Set(neighbours.flatMap(({ project }) => project ?? []))]
   }
 
-  /** Prefers a running server, because every broker of a cluster stands for its ZooKeeper. */
+  /** Prefers a running server, because any broker of a cluster can serve its ZooKeeper address. */
   #findServer(address: ProgramAddress): { project: RunningProject; target: ServerTarget } | null {
     const isReachable = this.#network.find(this.#own, address.host) !== undefined
     const found = this.#projects().flatMap((project) => {

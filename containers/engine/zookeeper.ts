@@ -1,4 +1,4 @@
-// A KRaft controller stands in for a ZooKeeper container, and the brokers that name it form one cluster.
+// A KRaft controller replaces a ZooKeeper container, and the brokers that name it form one cluster.
 import { ConfigError } from '../../src/base/errors.ts'
 import {
   nextBrokerId,

@@ -24,7 +24,7 @@ import { ignoreJvmVariables } from './variables.ts'
 import { WURSTMEISTER } from './wurstmeister.ts'
 import { leaveZooKeeperMode } from './zookeeper-mode.ts'
 
-/** What the command line adds to a container's own configuration. */
+/** The configuration that the command line adds to a container's own. */
 export interface BrokerArguments {
   /** The file on its command line. Only the variables of apache/kafka apply with it. */
   readonly file?: readonly PropertyEntry[]
@@ -99,7 +99,7 @@ export function checkBrokerProperties(
   return resolved
 }
 
-/** Confluent Server's own settings are too many to warn about one by one. */
+/** Drops Confluent Server's own settings, which are too many for one warning each. */
 function dropConfluentSettings(draft: Draft): void {
   replaceConfluentAuthorizer(draft)
 

@@ -63,7 +63,7 @@ export function formClusters(
   )
 }
 
-/** The node that stands in for a ZooKeeper container. */
+/** The KRaft controller that replaces a ZooKeeper container. */
 export interface SharedController {
   readonly host: string
   /** Protects its listener, because a later broker may have TLS, a login or ACLs. */

@@ -55,7 +55,7 @@ function completeKraft(draft: Draft): void {
   draft.setDefaults({ 'controller.quorum.voters': voter })
 }
 
-/** The image binds and advertises the container's IP address, for which its host name stands. */
+/** The image binds and advertises the container's IP address. We use its host name instead. */
 function completeListeners(draft: Draft): void {
   const roles = draft.get('process.roles') ?? 'broker'
   const [host = '', port = '9092'] = draft.takeAddress(['host.name', 'port'], 'listeners')

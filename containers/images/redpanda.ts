@@ -178,7 +178,7 @@ function rpcAddresses(draft: Draft, config: RedpandaConfig): readonly string[] {
     .filter((address) => !/^(0\.0\.0\.0|127\.0\.0\.1|localhost):/.test(address))
 }
 
-/** Throws `ConfigError` for a security property that nothing has read. */
+/** Throws `ConfigError` for a security property that the translation has not used. */
 function ignoreRest(draft: Draft, config: RedpandaConfig): void {
   const scripted = scriptedProperties(draft).find((name) => REDPANDA_SECURITY.test(name))
   if (scripted !== undefined) {

@@ -15,7 +15,7 @@ import { ignoreJvmVariables, settingsFromVariables, splitList } from './variable
 const PREFIX = 'SCHEMA_REGISTRY_'
 const BITNAMI_FILE = '/bitnami/schema-registry/etc/schema-registry/schema-registry.properties'
 const BITNAMI_CERTS = '/opt/bitnami/schema-registry/certs'
-/** The settings that Bitnami's variables stand for, by the name that the usual rule would give. */
+/** Maps the name that the usual rule derives from a Bitnami variable to the actual setting. */
 const BITNAMI_NAMES: ReadonlyMap<string, string> = new Map([
   ['kafka.brokers', 'kafkastore.bootstrap.servers'],
   ['kafka.sasl.mechanism', 'kafkastore.sasl.mechanism'],

@@ -40,7 +40,7 @@ export function defaultsFor(node: Properties, defaults: Properties): Properties 
   return Object.fromEntries(Object.entries(defaults).filter(([name]) => releaseHas(node, name)))
 }
 
-/** A tag alone does not stop a broker whose settings the default release accepts. */
+/** Falls back to the default release if only that accepts the broker's settings. */
 function releaseThatStarts({ service, properties }: Draft): ReleaseChoice {
   const choice = releaseOfImage(service.image)
   const { settings } = configDefsOf(Release.of(choice.name))

@@ -1,4 +1,4 @@
-// The input and the output of a translation.
+// The types of a container definition, and of the server settings that it is translated to.
 import type { TopicsOption } from '../../fixture/index.ts'
 import type { ReleaseName, ScramUser } from '../../fixture/internal.ts'
 import type { Properties } from '../../src/client/index.ts'
@@ -25,7 +25,7 @@ export interface ServiceDefinition {
   readonly hookText?: string
   /** The text of the file at a container path, or null if none is mounted there. */
   readonly readFile: (path: string) => string | null
-  /** The same for a YAML file, parsed. */
+  /** Like `readFile`, but parses the file as YAML. */
   readonly readYaml: (path: string) => unknown
 }
 
@@ -50,7 +50,7 @@ export interface ReleaseChoice {
   readonly level: Note['level']
 }
 
-/** What a broker without KRaft settings knows about its cluster. See `formClusters`. */
+/** How a broker without KRaft settings finds the rest of its cluster. See `formClusters`. */
 export interface Membership {
   readonly style: 'zookeeper' | 'redpanda' | 'single'
   /** Brokers that share any of these addresses belong to one cluster. */

@@ -18,7 +18,7 @@ export function topicsFromVariable(
   variable: string,
   warn: (message: string) => void,
 ): TopicsOption {
-  // The image uses the separator as the shell's IFS, and its documentation writes a line break so.
+  // The image assigns the separator to IFS, and its documentation writes a line break as $'\n'.
   const separators = (env[`${variable}_SEPARATOR`] || ',').replaceAll(/\$+'\\n'/g, '\n')
   const text = Array.from(env[variable] ?? '', (each) => (separators.includes(each) ? '\n' : each))
   const entries = splitList(text.join('').replaceAll(/["']/g, ''), '\n').flatMap((entry) => {

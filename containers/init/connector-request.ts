@@ -1,4 +1,5 @@
-// A worker runs on this machine, but a script's connector must see only the worker's container.
+// A Connect worker runs on this machine, but a script's connector must see only the worker's
+// container.
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
 import { unescape } from 'node:querystring'
@@ -115,7 +116,7 @@ export class ConnectorRequests {
     )
   }
 
-  /** A private directory stands in for the container's own files. */
+  /** A private directory replaces the container's own file system. */
   #locate(given: string, isWritten: boolean): string {
     const path = this.#containerPath(given)
     if (!isWritten) return this.#mountedPath(path) ?? this.#privatePath('files', path)
@@ -168,7 +169,7 @@ export class ConnectorRequests {
   }
 }
 
-/** A patch does not show the settings that it keeps. */
+/** A PATCH request omits the settings that it keeps, so they cannot be checked. */
 function checkPatch(config: object): void {
   const name = Object.keys(config).find(
     (each) => CONTEXT_SETTING.test(each) || ADDRESS_SETTING.test(each),

@@ -1,4 +1,5 @@
-// Runs the command of a Compose service before any server starts, to learn how it launches its own.
+// Dry-runs the command of a Compose service before any server starts, to see how it launches its
+// server.
 import { identifyCommand } from '../images/identify.ts'
 import type { ContainerSpec, ContainerLaunch } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
@@ -10,10 +11,10 @@ import { readLaunch } from './read-launch.ts'
 import { setsUpKafka } from './setup-commands.ts'
 
 const TIMEOUT_MS = 10_000
-/** Nothing changes while the command sleeps, so it waits for something that does not exist yet. */
+/** Nothing changes during a dry run, so a command that keeps sleeping waits for another service. */
 const MAX_SLEEPS = 100
 
-/** Returns undefined unless the command reaches a launcher, and nothing before that was assumed. */
+/** Returns undefined unless the command reaches a launcher without any guessed result. */
 export async function findLaunch(
   service: ContainerSpec,
   words: readonly string[],

@@ -24,7 +24,7 @@ const OTHER_NAME =
 const NOT_A_SCRIPT = 'it appears to set up Kafka, but Kafkette runs only shell scripts'
 
 export interface InitCommand {
-  /** The attribute of the service that holds it. */
+  /** The service attribute that contains the script. */
   readonly source: 'command' | 'entrypoint' | 'post_start' | 'healthcheck'
   readonly words: readonly string[]
 }
@@ -32,7 +32,7 @@ export interface InitCommand {
 export interface InitScript {
   readonly service: ContainerSpec
   readonly commands: readonly InitCommand[]
-  /** The text that its commands can reach. It shows whether a failure concerns security. */
+  /** All text that the script may run. It shows whether a failure concerns security. */
   readonly text: string
 }
 

@@ -28,7 +28,7 @@ const ENTRYPOINTS = `/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.s
 const CONFIGURATION_STEPS = `/etc/kafka/docker/configure
   /etc/confluent/docker/bash-config /etc/kafka/docker/bash-config /etc/kafka/docker/configureDefaults
   /opt/bitnami/scripts/kafka-env.sh /opt/bitnami/scripts/kafka/setup.sh kafka-server-stop`
-/** A program that they would have installed is reported when it is called. */
+/** Package managers are skipped. A program that they would install is reported when it is called. */
 const INSTALLERS = `apk apt apt-get yum dnf microdnf install_packages pip pip3 confluent-hub
   update-ca-certificates`
 const DATABASE_PROBE = /^(ping|\\[ql]|select 1;?)$/i

@@ -43,12 +43,12 @@ export interface InitialUsers {
 
 /** The servers, as one container sees them. */
 export interface ServerAccess {
-  /** Whether something else than `resolve` starts the servers. */
+  /** Whether the servers can start without a call of `resolve`. */
   readonly mayStartLater: boolean
   resolve(address: ProgramAddress, lookup: ProgramLookup): Destination
   /** Whether the address reaches a server only because all containers share this machine's network. */
   isWrongLocalhost(address: ProgramAddress): boolean
-  /** Those of a ZooKeeper's cluster or, without an address, of the container's own. Null if there is none. */
+  /** The users of a ZooKeeper's cluster or, without an address, of the container's own; else null. */
   initialUsers(zookeeper: ProgramAddress | null): InitialUsers | null
   /** Null unless the container's own broker is running. */
   ownSuperUser?(): SuperUser | null

@@ -1,4 +1,5 @@
-// Collects the text that a command may use. It selects the services to run; it never decides what they do.
+// Collects the text that a command may run. It only selects the services to run, and never affects
+// them.
 import { readdirSync } from 'node:fs'
 import { posix } from 'node:path'
 import { readScript } from '../images/command-text.ts'

@@ -4,7 +4,7 @@ import { ContainerFiles } from '../model/container-files.ts'
 import type { ContainerLaunch } from '../model/container-spec.ts'
 import type { CommandCall } from '../shell/command.ts'
 
-/** The images generate or ship these files, and empty files stand in for them. */
+/** The images generate or ship these files. Here they exist as empty files. */
 const SERVER_CONFIG =
   /^\/(etc|opt|kafka)\/(.*\/)?(kafka|server|broker|controller|kafka-connect|connect-distributed|schema-registry)\.properties(\.template)?$/
 

@@ -8,9 +8,9 @@ import type { InitScript } from './find-scripts.ts'
 import type { ContainerProgram, SuperUser } from '../model/program.ts'
 import { Turns } from './turns.ts'
 
-/** Each kind may need the earlier ones. */
+/** The start order, because each kind of server may depend on the earlier ones. */
 const KINDS: readonly Server['kind'][] = ['broker', 'registry', 'connect']
-/** Simulated. Files without `depends_on` rely on a JVM starting more slowly than a short script. */
+/** In simulated time. Files without `depends_on` rely on a JVM starting more slowly than a script. */
 const SERVER_START_MS = 30_000
 
 export interface StartOptions {

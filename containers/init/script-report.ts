@@ -1,4 +1,4 @@
-// Records what a script changed and what it could not, and decides whether the project may start.
+// Records a script's successful and failed changes, and decides whether the project may start.
 import { redactText } from '../../src/base/redaction.ts'
 import { hasAuthorizer } from '../servers/cluster-services.ts'
 import type { ProjectPlan } from '../servers/plan.ts'

@@ -21,7 +21,7 @@ const FIRST_POLL_MS = 10
 const MAX_POLL_MS = 250
 /** A script is stuck if it has slept this long without a change, in real and in simulated time. */
 const STUCK = { realMs: 10_000, simulatedMs: 120_000 }
-/** The same for a script that sends no requests, such as one that waits for a file. */
+/** The limit on sleeps for a script that sends no requests, such as one that waits for a file. */
 const MAX_SLEEPS = 2000
 const CHECK_INTERVAL_MS = 100
 /** The image may have a program that Kafkette lacks. */

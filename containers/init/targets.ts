@@ -1,4 +1,4 @@
-// Finds what an address means inside a service's container.
+// Resolves an address as a service's container would.
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import { DOCKER_HOSTS, isLocalHost } from '../network/local-hosts.ts'

@@ -13,7 +13,7 @@ export interface ContainerLaunch {
   readonly files: ContainerFiles
   /** The launcher and its arguments, or empty for the image's own server. */
   readonly words: readonly string[]
-  /** Why these do not show all that the command does, or null if they do. */
+  /** Why the launch may not reflect everything that the command does; null if it does. */
   readonly gap: string | null
 }
 

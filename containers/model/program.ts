@@ -15,7 +15,7 @@ export interface SuperUser {
 /** Adapts a request to a worker that runs on this machine. Throws `ConfigError` to deny it. */
 export type TranslateBody = (method: string, body: Buffer) => Buffer
 
-/** What an address means inside a service's container. */
+/** The target that an address resolves to inside a service's container. */
 export type Destination =
   /** A server that this command started. `address` is the only kind that a program may connect to. */
   | { readonly kind: 'broker' | 'registry'; readonly address: ProgramAddress }
@@ -84,7 +84,7 @@ export type ClusterChange =
 
 export interface ProgramResult {
   readonly exitCode: number
-  /** What the call changed or, with a nonzero exit code, tried to change. */
+  /** The change that the call made or, with a nonzero exit code, attempted. */
   readonly change?: ClusterChange
   /** Why the change failed although the exit code is 0, as for curl without --fail. */
   readonly failure?: string

@@ -1,5 +1,6 @@
-// Containers have a network each, but the servers share this machine's. So every container port gets
-// a free loopback port, and routes lead there from the addresses that the configuration uses.
+// Each container has its own network, but our servers share this machine's. Every container port
+// therefore gets a free loopback port, and a route to it from each address that the configuration
+// uses.
 import { present } from '../../src/base/assert.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'

@@ -47,7 +47,7 @@ export function parseAddress(text: string, defaultPort: number): ProgramAddress 
   return { host: host.replace(/^\[|\]$/g, ''), port: port ? Number(port) : defaultPort }
 }
 
-/** Returns an error if a real server may be at this destination, but no program may reach it. */
+/** Returns an error if a real server may be at this destination, but we must not connect to it. */
 export function outOfReach(
   { host, port }: ProgramAddress,
   destination: Destination,

@@ -1,4 +1,4 @@
-// Finds the services that belong to a cluster, and what they rule out in its control API.
+// Finds the services that belong to a cluster, and the control API routes that they rule out.
 import { KafketteError } from '../../src/base/errors.ts'
 import { usedProtocols } from '../images/listeners.ts'
 import type { KafkaCluster } from './kafka-clusters.ts'

@@ -1,7 +1,7 @@
 import type { Cluster, DiagnoseOptions, Diagnosis } from '../../fixture/index.ts'
 import { present } from '../../src/base/assert.ts'
 
-/** Prefers a cluster that was used and has a cause, or else the most to say. There must be one. */
+/** Prefers a used cluster with a cause, then the longest diagnosis. `clusters` must not be empty. */
 export async function diagnoseClusters(
   clusters: readonly Cluster[],
   options: DiagnoseOptions,

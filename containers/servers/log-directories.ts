@@ -1,4 +1,4 @@
-// Gives a container's log directories their places on this machine.
+// Maps a container's log directories to directories on this machine.
 import { join } from 'node:path'
 import { LOG_DIR_NAMES } from '../../fixture/internal.ts'
 import { namedBrokerImage } from '../images/identify.ts'

@@ -1,4 +1,4 @@
-// Everything that is decided about a set of containers before a process starts.
+// Plans the servers, network and init scripts of a set of containers, before any process starts.
 import { parseRelease } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { checkServer } from './check-server.ts'

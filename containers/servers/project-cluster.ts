@@ -85,7 +85,7 @@ export async function startNodes(context: ClusterContext): Promise<Cluster> {
   )
 }
 
-/** Creates the topics of the images' variables. A failure would stop no container either. */
+/** Creates the topics that the images' variables list. As in Docker, a failure stops no container. */
 export async function createImageTopics(
   k: Cluster,
   { topics, brokers: [broker] }: KafkaCluster,

@@ -19,7 +19,7 @@ const PRELOAD = programUrl('../network/routes-preload', import.meta.url).href
 const INHERITED =
   /^(NODE_|KAFKETTE_(?!CONTROL_TOKEN$)|LD_|DYLD_|(PATH|HOME|TMPDIR|TE?MP|TZ|SYSTEMROOT)$)/i
 
-/** What a server process receives. It travels over IPC, because it may hold passwords. */
+/** The configuration of a server process. It is sent over IPC, because it may contain passwords. */
 export interface ServerSpec extends Pick<Server, 'kind' | 'properties' | 'environment'> {
   readonly logLevel: LogLevel
   /** A registry's listener for the fixture's own client. */
@@ -29,7 +29,7 @@ export interface ServerSpec extends Pick<Server, 'kind' | 'properties' | 'enviro
 export type ServerCalls = {
   /** Resolves when the server is ready. */
   readonly start: (spec: ServerSpec) => Promise<void>
-  /** Starts the notices. From then on, each request to a registry waits for `respond`. */
+  /** Turns on notifications. From then on, each request to a registry waits for `respond`. */
   readonly watch: () => void
   /** Returns the normal response to a registry request. */
   readonly serve: (id: number) => Promise<HttpResponse>

@@ -30,7 +30,7 @@ export interface ProjectRunOptions
   /** Limits the start of each server, and each init service. */
   readonly timeoutMs: number
   readonly signal: AbortSignal
-  /** Receives the servers' output, and the news that one has ended. */
+  /** Receives the servers' output, and a line when a server exits. */
   readonly log: (service: string, line: string) => void
   /** Default `none`. */
   readonly recording?: ClusterContext['recording']

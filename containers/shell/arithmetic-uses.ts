@@ -146,7 +146,7 @@ function testedValue(sources: readonly Word[], stop: Stop): WordPart {
       } catch (error) {
         if (!(error instanceof ArithmeticError)) throw error
 
-        // Only a value may be at fault. An invalid expression may be one that the library misread.
+        // Only a bad value is the script's error. An invalid expression may have been misparsed.
         const outline = (part: WordPart): string =>
           /Literal|Glob/.test(part.type) ? textOf(part) : 'value'
         for (const { parts } of sources) checkSyntax(parts.map(outline).join(''))

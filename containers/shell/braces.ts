@@ -1,4 +1,4 @@
-// Brace expansion. The interpreter's truncates ranges, and does not split the resulting words.
+// Implements brace expansion. The interpreter truncates ranges, and does not split the results.
 import { UnsupportedCall } from '../model/program.ts'
 import { stoppingPart, type Stop } from './computed-word.ts'
 import { findNodes, literal, word, type NodeOf, type Word, type WordPart } from './syntax-tree.ts'

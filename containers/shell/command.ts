@@ -1,4 +1,4 @@
-// What a command of the shell receives and returns.
+// The input and output types of a shell command.
 import { posix } from 'node:path'
 import type { ResolvedCommandContext } from 'just-bash/browser'
 import type { ContainerSpec } from '../model/container-spec.ts'
@@ -15,7 +15,7 @@ export interface ShellOptions {
   readonly commands: ShellCommands
   readonly sleep: (delayMs: number) => Promise<void>
   readonly warn: (message: string) => void
-  /** Called before each step, because a busy script keeps timers from firing. */
+  /** Called before each step, because a busy script blocks the event loop and its timers. */
   readonly onStep: () => void
 }
 
@@ -70,7 +70,7 @@ export interface CommandCall {
   readonly env: Readonly<Record<string, string>>
   readonly cwd: string
   readonly stdin: Buffer
-  /** Sends output at once, instead of with the result. Undefined if the script captures it. */
+  /** Sends output immediately, instead of with the result. Undefined if the script captures it. */
   readonly write?: ((output: Partial<Output>) => void) | undefined
   /** The interpreter of the calling script. */
   readonly context: ResolvedCommandContext

@@ -22,7 +22,7 @@ import {
   type WordPart,
 } from './syntax-tree.ts'
 
-/** Only an expansion is split, and quoted text is no pattern. A break lies between list elements. */
+/** Only expansions are split, and quoted text is not a glob. A `break` separates list elements. */
 interface Segment {
   readonly kind: 'quoted' | 'literal' | 'expansion' | 'break'
   readonly text: string

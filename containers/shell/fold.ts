@@ -1,4 +1,4 @@
-// GNU's fold, which counts bytes. The interpreter's counts characters, even a carriage return.
+// Implements GNU fold, which counts bytes. The interpreter's version counts characters, even CR.
 import { linesOf, readInputs, type CommandCall, type Output } from './command.ts'
 import { parseOptions } from './text-operands.ts'
 

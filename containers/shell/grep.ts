@@ -1,4 +1,5 @@
-// GNU's grep. The interpreter's differs in its patterns, and in most combinations of options.
+// Implements GNU grep. The interpreter's version differs in its patterns and most option
+// combinations.
 import { posix } from 'node:path'
 import { linesOf, type CommandCall, type Output } from './command.ts'
 import { reject, runUtility } from './library-utilities.ts'

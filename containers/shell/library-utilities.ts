@@ -16,7 +16,7 @@ const MISHANDLED_CHARACTERS: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^awk .*toupper/s, /ß/g, '\uE000'],
   [/^awk .*(\\[wWb]|:(alpha|alnum):)/s, /(?![\0-\x7f])\p{L}/gu, 'Q'],
 ]
-/** The interpreter decodes an output again if all of its characters could be bytes. This one cannot. */
+/** The interpreter decodes output again if all characters are below 256. This mark prevents it. */
 export const TEXT_MARK = '\uE001'
 const FINAL_MARK = new RegExp(`${TEXT_MARK}$`)
 

@@ -1,4 +1,5 @@
-// Bash's `printf`. The interpreter's has 32-bit conversions and doubles, and counts characters for bytes.
+// Implements Bash's `printf`. The interpreter's version uses 32-bit integers, doubles and
+// characters.
 import { reject } from './library-utilities.ts'
 
 const ESCAPE = String.raw`\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|[abeEfnrtv\\"'?])`

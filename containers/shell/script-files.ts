@@ -10,7 +10,7 @@ const MAX_FILE_BYTES = 16 * 2 ** 20
 const MAX_TOTAL_BYTES = 128 * 2 ** 20
 /** Projects often mount their whole folder. */
 const LEFT_OUT = /^(\.git|\.?venv|node_modules)$/
-/** Start scripts load and edit these files of the images. Empty files stand in for them. */
+/** Start scripts load and edit these files of the images. Here they exist as empty files. */
 const IMAGE_SCRIPT = /^\/(etc\/(confluent|kafka)\/docker|opt\/bitnami\/scripts)\/|^\/etc\/profile$/
 const IMAGE_CONFIG =
   /^\/(etc|opt|kafka)\/.*\.(properties|template)$|^\/etc\/redpanda\/redpanda\.yaml$/
@@ -21,7 +21,7 @@ const CLIENT_CONFIG = /\.(properties|conf(ig)?)$/
 export class ScriptFiles extends InMemoryFs {
   /** The files that the script has read, and the directories that it has listed. */
   readonly used = new Set<string>()
-  /** The paths that it looked for in vain. The image or another container may provide them. */
+  /** The paths that the script did not find. The image or another container may provide them. */
   readonly missed = new Set<string>()
   /** Why the content of a file or directory is unknown. */
   readonly #unknown = new Map<string, string>()
@@ -55,7 +55,7 @@ export class ScriptFiles extends InMemoryFs {
     this.#uploaded.add(path)
   }
 
-  /** Whether the file is the user's, and not a stand-in for a program of the image. */
+  /** Whether the user supplied the file, as opposed to a placeholder for a program of the image. */
   isProvided(path: string): boolean {
     return this.#uploaded.has(path) || this.#files.find(path) !== null
   }
@@ -182,7 +182,7 @@ export class ScriptFiles extends InMemoryFs {
 
   #checkKnown(path: string): void {
     if (SYSTEM_PATH.test(path) || this.#isImageFile(path) || this.#rewritten.has(path)) return
-    // The project's scripts are taken as written.
+    // We assume that the project's scripts have not been changed by other containers.
     if (path.endsWith('.sh') && this.has(path)) return
 
     for (const [root, reason] of this.#unknown) {

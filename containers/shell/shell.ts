@@ -90,7 +90,7 @@ export type ShellOutcome = { readonly at: Location } & (
       readonly stdout: string
       readonly stderr: string
     }
-  /** It sleeps forever, or has become the service's server. */
+  /** The command sleeps forever, or has become the service's server. */
   | { readonly kind: 'idle' }
   | { readonly kind: 'stopped'; readonly reason: string; readonly concernsSecurity: boolean }
 )
@@ -251,7 +251,7 @@ export class Shell implements CallingShell {
     return SUCCESS
   }
 
-  /** Whether a built-in command stands in for this existing file. */
+  /** Whether this file is a placeholder for a program that a built-in command implements. */
   isImageProgram(path: string): boolean {
     if (this.#commands.has(path) && !this.files.isProvided(path)) return true
     return this.#findCommand(path) !== undefined && STOCK_SCRIPT.test(this.readScript(path))

@@ -1,4 +1,5 @@
-// `sort` in the order of the C locale, which the images have. The interpreter's uses the host's locale.
+// Implements `sort` in the C locale, which the images use. The interpreter's uses the host's
+// locale.
 import { posix } from 'node:path'
 import { parseArgs } from 'node:util'
 import { UnsupportedCall } from '../model/program.ts'

@@ -1,4 +1,5 @@
-// `test` and `[`. The interpreter's uses doubles, takes any text for 0, and applies `!` to a whole list.
+// Implements `test` and `[`. The interpreter's version uses doubles, treats any text as 0, and
+// applies `!` to a whole list.
 import { compute } from './arithmetic.ts'
 import type { CommandCall, Output } from './command.ts'
 import { runUtility } from './library-utilities.ts'

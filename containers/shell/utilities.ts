@@ -56,7 +56,7 @@ const COMMANDS: ShellCommands = {
   ),
   uuidgen: () => ({ exitCode: 0, stdout: `${randomUUID()}\n` }),
   ...aliases('test __test', testCommand),
-  // These differ from GNU's in their padding, or at the ends of their input.
+  // The interpreter's versions differ from GNU's in their padding, or at the ends of their input.
   uniq: edited('uniq', (text, { args }) =>
     args.some((arg) => /^-[a-z]*c|^--count/.test(arg))
       ? text.replaceAll(/^ *\d+/gm, (count) => count.padStart(7))
@@ -121,7 +121,7 @@ function reportMissingFiles(name: string, command: ShellCommand): ShellCommand {
   }
 }
 
-/** The interpreter's treats binary files as text. */
+/** The interpreter's `cat` treats binary files as text. */
 function cat(call: CommandCall): Output | Promise<Output> {
   const isPlain = call.args.every((arg) => call.shell.files.has(posix.resolve(call.cwd, arg)))
   return isPlain ? bytes(readInputs(call, call.args).join('')) : runUtility('cat', call)
@@ -137,7 +137,7 @@ function completeDate(text: string, { args }: CommandCall): string {
   })
 }
 
-/** The interpreter's lacks octal escapes. The real one counts bytes, so it replaces `ö` twice. */
+/** The interpreter's `tr` lacks octal escapes. GNU's counts bytes, so it replaces `ö` twice. */
 function tr(call: CommandCall): Promise<Output> {
   const { stdin } = call
   const args = call.args.map((arg) =>
@@ -159,7 +159,7 @@ function tr(call: CommandCall): Promise<Output> {
   })
 }
 
-/** The interpreter's takes an escaped byte for a character. */
+/** The interpreter's `echo` treats an escaped byte as a character. */
 function echo(call: CommandCall): Output | Promise<Output> {
   const [option = '', ...words] = call.args
   if (!/^-n?en?$/.test(option) || !/\\(x[89a-f]|0[23]\d\d)/i.test(words.join(' ')))
@@ -176,7 +176,7 @@ async function printf(call: CommandCall): Promise<Output> {
   const [option, variable = '', ...rest] = call.args
   const args = option === '-v' ? rest : call.args
   const [format = '', ...values] = args[0] === '--' ? args.slice(1) : args
-  // The interpreter's own formats times, and ends at `\c`.
+  // Only the interpreter's `printf` formats times and stops at `\c`, so it handles those calls.
   const isOwn =
     !/%[-\d]*\(/.test(format) &&
     !(format.includes('%b') && values.some((value) => value.includes('\\c')))
@@ -189,7 +189,7 @@ async function printf(call: CommandCall): Promise<Output> {
   return { exitCode: output.exitCode }
 }
 
-/** The interpreter's uses doubles, and lacks -f. */
+/** The interpreter's `seq` uses doubles, and lacks -f. */
 function seq(call: CommandCall): Output | Promise<Output> {
   const start = call.args.findLastIndex((arg) => !/^-?\d+$/.test(arg)) + 1
   const options = call.args.slice(0, start).map((arg) => `${arg}\0`)
@@ -211,7 +211,7 @@ function seq(call: CommandCall): Output | Promise<Output> {
   return { exitCode: 0, stdout: length === 0 ? '' : `${lines.join(separator)}\n` }
 }
 
-/** The interpreter's uses doubles. */
+/** The interpreter's `expr` uses doubles. */
 function expr(call: CommandCall): Output | Promise<Output> {
   const [, left, operator = '', right = ''] =
     /^(-?\d+) ([-+*/%]|[<>]=?|!?=) (-?\d+)$/.exec(call.args.join(' ')) ?? []
@@ -227,7 +227,7 @@ function expr(call: CommandCall): Output | Promise<Output> {
   return { exitCode: value === 0n ? 1 : 0, stdout: `${value}\n` }
 }
 
-/** The interpreter's treats decoded bytes as text. */
+/** The interpreter's `base64` treats decoded bytes as text. */
 function base64(call: CommandCall): Output | Promise<Output> {
   const [option, ...paths] = call.args
   const [text = ''] = option === '-d' || option === '--decode' ? readInputs(call, paths) : ['?']
@@ -235,7 +235,7 @@ function base64(call: CommandCall): Output | Promise<Output> {
   return { exitCode: 0, stdout: Buffer.from(text, 'base64') }
 }
 
-/** The interpreter's prints other offsets, and takes `-tx1` for another format. */
+/** The interpreter's `od` prints different offsets, and misreads `-tx1`. */
 function od(call: CommandCall): Output | Promise<Output> {
   const options = call.args.join(' ')
   const [, path] = /^-A ?n -t ?x1(?: ([^-]\S*))?$/.exec(options) ?? [null, null]

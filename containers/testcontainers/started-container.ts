@@ -27,7 +27,7 @@ import {
 import { findHostTool } from './host-tool.ts'
 
 const MAIN = fileURLToPath(programUrl('../../cli/main', import.meta.url))
-/** They would configure the child as the test, or point it at another project or cluster. */
+/** These variables would pass the test's configuration to the child, or point it at another cluster. */
 const TEST_VARIABLE = /^(KAFKA_|KAFKETTE_|COMPOSE_|NODE_OPTIONS$|FORCE_COLOR$)/
 const EXIT_TIMEOUT_MS = 15_000
 const READY_POLL_MS = 10

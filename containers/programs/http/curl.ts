@@ -19,7 +19,7 @@ const OPTIONS = `
   output|o= remote-name|O dump-header|D= write-out|w= location|L max-redirs= max-time|m=
   retry= retry-delay= retry-max-time= retry-connrefused retry-all-errors
   insecure|k cacert= cert|E= key= pass=`
-/** These cannot change the result of a direct connection to a local server. */
+/** These options cannot change the result of a direct connection to a local server. */
 const NEUTRAL_OPTIONS = `
   connect-timeout= noproxy= ipv4|4 http1.1 basic compressed no-buffer|N no-keepalive disable|q
   no-progress-meter progress-bar|# tlsv1.2 tlsv1|1`

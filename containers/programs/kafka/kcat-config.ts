@@ -24,7 +24,7 @@ const AS_IN_JAVA = new Set([
   'retries',
   'ssl.key.password',
 ])
-/** These cannot change the result of a call to a local broker that is ready. */
+/** These configs cannot change the result of a call to a local broker that is ready. */
 const NEUTRAL =
   /^(api\.version\.request|broker\.address\.family|(socket|message|request)\.timeout\.ms)$/
 

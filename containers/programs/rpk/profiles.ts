@@ -28,7 +28,7 @@ const OLD_PATHS: ReadonlyMap<string, string> = new Map([
   ['kafka_api.sasl.type', 'sasl.mechanism'],
   ['kafka_api.tls.truststore_file', 'tls.ca'],
 ])
-/** A local server that is ready causes no timeout, and no connection is made to the admin API. */
+/** These have no effect: a ready local server never times out, and the admin API is emulated. */
 const NEUTRAL =
   /^(globals\.\w*timeout\w*|admin(_api)?\.tls\..*|name|description|prompt|from_cloud)$/
 
