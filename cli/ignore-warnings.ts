@@ -1,6 +1,6 @@
 /** kafkajs 2.2.4 schedules a timer with a negative delay, which Node would warn about in every run. */
 export const KAFKAJS_WARNING = 'TimeoutNegativeWarning'
-/** Its advice is for code that calls `startCluster`. In a command, only CPU load blocks the brokers. */
+/** This warning's advice is for code that calls `startCluster`. In a command, CPU load is the cause. */
 export const BLOCKED_WARNING = 'KAFKETTE_BLOCKED'
 
 /** Stops Node from printing the process warnings with these names or codes. */

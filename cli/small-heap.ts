@@ -21,7 +21,7 @@ const FLAGS = {
     // Unacknowledged records look long-lived, so V8 would allocate later ones in the old generation.
     '--no-allocation-site-pretenuring',
   ],
-  // Mirrored records die young, so a larger young generation saves a quarter of the CPU time.
+  // Mirrored records are short-lived, so a larger young generation saves a quarter of the CPU time.
   mirror: ['--heap-growing-percent=150', '--no-allocation-site-pretenuring'],
 }
 const OWN_CHOICE = /--(max|min)[-_]semi[-_]space[-_]size/

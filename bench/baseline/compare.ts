@@ -6,9 +6,9 @@ import { studentT } from './student-t.ts'
 /** The chance of a false alarm over all figures, and of a false pass for one figure. */
 const RISK = 0.01
 const ROUNDING_ERROR = 1e-9
-/** The runs share a process, so they understate the noise of these. Only a large change counts. */
+/** The runs share a process, so they understate these metrics' noise. Only a large change counts. */
 const RESOURCES: readonly MetricName[] = ['brokerCpuSecondsPerGib', 'brokerRssMib', 'serviceRssMib']
-/** These vary too much to require a conclusive result. */
+/** These metrics vary too much to require a conclusive result. */
 const OPTIONAL: readonly MetricName[] = ['latencyP99Ms', 'endToEndP99Ms', ...RESOURCES]
 
 export type Thresholds = Pick<BaselineComparison, 'tolerancePercent' | 'sensitivityPercent'>
@@ -22,7 +22,7 @@ export function requiredFigures(
   if (benchmark === 'failover') return ['unavailableMs']
   if (benchmark === 'startup') return ['firstAckMs']
   if (benchmark === 'service') {
-    // A share of the measured rate is another load in each report.
+    // A percentage of the measured rate is a different absolute load in each report.
     if ('loadPercent' in settings) return []
     return ['rate' in settings ? 'endToEndP50Ms' : 'recordsPerSecond']
   }
@@ -117,7 +117,7 @@ function marginOf(
   return Math.max(ofRuns, studentT(risk, count - 1) * Math.sqrt(variance * (1 + 1 / count)))
 }
 
-/** The margin of Welch's t-test, in which a quiet sample cannot hide the noise of the other. */
+/** The margin of Welch's t-test, which does not assume that both samples have the same variance. */
 function welchMargin(before: readonly number[], now: readonly number[], risk: number): number {
   const [first, second] = [varianceOfMean(before), varianceOfMean(now)]
   const variance = first + second

@@ -118,7 +118,7 @@ async function failOver(
   })
 }
 
-/** Losing the active controller too takes longer, so it must not be left to chance. */
+/** Losing the active controller too makes a failover slower, so the replicas are not random. */
 async function chooseReplicas(
   target: BenchCluster,
   settings: FailoverSettings,

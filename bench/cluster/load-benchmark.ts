@@ -167,7 +167,7 @@ async function warmUpTarget(
   })
 }
 
-/** Cases that agree on this need only one warm-up. */
+/** Cases with the same code path need only one warm-up. */
 function codePathOf(settings: LoadCase): string {
   return JSON.stringify(settings, (name, value: unknown) => (SAME_CODE.test(name) ? null : value))
 }

@@ -42,7 +42,7 @@ export interface SessionHooks {
   readonly progress: (line: string) => void
 }
 
-/** What all benchmarks share: the clusters to measure, progress output and the report's heading. */
+/** The state that all benchmarks share: the clusters, the progress output and the report's heading. */
 export class BenchSession {
   readonly options: SessionOptions
   readonly signal: AbortSignal

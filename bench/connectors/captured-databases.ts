@@ -21,13 +21,13 @@ export const TRANSACTION_ROWS = 1000
 
 /** A database with tables of orders in the schema `shop`. */
 export interface CapturedDatabase extends AsyncDisposable {
-  /** The Java original's jars. Default: Debezium's. */
+  /** The jars of the Java connector to compare with. Default: Debezium's. */
   readonly jars?: 'mongodb'
   createTable(name: string): Promise<unknown>
   /** Inserts TRANSACTION_ROWS rows, whose IDs follow `afterId`. */
   insert(table: string, afterId: number): Promise<unknown>
   connector(name: string, tables: readonly string[], bootstrapServers: string): Properties
-  /** Frees what a deleted connector has left in the database. */
+  /** Releases the resources that a deleted connector has left in the database. */
   cleanUp(name: string): Promise<unknown>
 }
 

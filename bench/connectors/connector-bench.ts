@@ -36,7 +36,7 @@ export interface RunFigures {
   readonly peakMib: number
 }
 
-/** What the connector benchmarks share: the cluster, unique names and workers. */
+/** The state that the connector benchmarks share: the cluster, unique names and workers. */
 export class ConnectorBench {
   readonly options: BenchOptions
   #count = 0

@@ -1,5 +1,5 @@
-// The least that a server can do for the raw producer: read its frames, write them to one file per
-// partition and respond. It validates nothing, keeps no index and does not replicate.
+// A minimal server for the raw producer: it reads frames, writes them to one file per partition and
+// responds. It validates nothing, keeps no index and does not replicate.
 import { once } from 'node:events'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { createServer, type AddressInfo, type Socket } from 'node:net'

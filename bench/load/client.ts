@@ -1,4 +1,4 @@
-// What a workload needs from a client. The raw client and kafkajs both implement it.
+// The client interface of a workload. The raw client and kafkajs both implement it.
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { errorMessage, errorName } from '../../src/wire/error-codes.ts'
 import type { FetchJob, ProduceJob, ProducerRoute, LoadRoute } from './job.ts'

@@ -142,7 +142,7 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
   }
 
   onResponse(): void {
-    // The latency of a Fetch request that waits for new records says nothing.
+    // The latency of a Fetch request that waits for new records is not meaningful.
   }
 
   onError(error: unknown): void {

@@ -26,8 +26,8 @@ export const NO_LIMITS: NetworkLimits = { client: UNLIMITED, broker: UNLIMITED }
 type Duplex = readonly [NetworkLink, NetworkLink]
 
 /**
- * Stands in front of brokers. All connections of the measured clients share one link. Any other
- * connection counts as a broker's, and shares a link with the others to the same listener.
+ * A proxy in front of the brokers. All connections of the measured clients share one link. Any
+ * other connection counts as a broker's, and shares a link with the others to the same listener.
  */
 export class ShapingProxy {
   delay: Delay | undefined

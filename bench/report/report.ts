@@ -31,7 +31,7 @@ export interface Report {
 export interface ServiceResult {
   readonly name: string
   readonly recordsPerSecond: number
-  /** Why the service may be faster than that. */
+  /** Why the service may be faster than the measured rate. */
   readonly lowerBound: string | null
   /** The longest time between two reads of a sink. */
   readonly sinkIntervalMs: number | null

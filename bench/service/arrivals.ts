@@ -1,5 +1,6 @@
-// Notes when each input has all of its outputs. It uses only the Kafka protocol and the sinks, so it
-// also works on an existing cluster. The runner's comparison has the last word on what was lost.
+// Records when each input has all of its outputs. It uses only the Kafka protocol and the sinks, so
+// it also works on an existing cluster. The chaos runner's comparison decides which records were
+// lost.
 import { OWN_CLIENT_ID, withOwnApis } from '../../fixture/internal.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { headerTexts } from '../../failures/history/records/record-text.ts'
@@ -22,7 +23,7 @@ export interface Expected {
 interface Input {
   readonly expected: Expected
   readonly index: number
-  /** The targets in which it still lacks outputs. */
+  /** The number of output targets in which the input still lacks outputs. */
   targets: number
   lastMs: number
 }

@@ -21,7 +21,7 @@ const NAMES: Readonly<Record<KafkaWait, string>> = {
   rebalance: 'rebalances',
 }
 
-/** Something that the service does often enough, and for long enough, to be its limit. */
+/** A kind of request that is frequent and slow enough to be the service's bottleneck. */
 export interface Suspect {
   readonly kind: Wait['kind']
   readonly name: string
@@ -32,7 +32,7 @@ export interface Suspect {
   readonly addedMs: number
 }
 
-/** The most likely come first. */
+/** Returns the most likely bottlenecks first. */
 export function listSuspects(drains: readonly Drain[]): readonly Suspect[] {
   const sum = (of: (drain: Drain) => number): number =>
     drains.reduce((total, drain) => total + of(drain), 0)

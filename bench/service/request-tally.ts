@@ -1,5 +1,5 @@
-// Counts what a service may be waiting for, and how long each wait takes. Only an experiment shows
-// whether it does wait.
+// Counts and times the requests that a service may be waiting for. Only an experiment shows whether
+// it does wait.
 import type { ObservedRequest, ObservedResponse } from '../../fixture/index.ts'
 import type { KafkaWait } from '../../failures/causes/index.ts'
 import { interpretResponse, type InterpretedRequest } from '../../failures/history/index.ts'

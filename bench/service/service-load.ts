@@ -14,7 +14,7 @@ const POLL_MS = 5
 const HELD_SHARE = 0.25
 /** How long to wait for those records, and for a backlog that may be too small for one batch. */
 const PATIENCE_MS = { held: 3000, small: 10_000 }
-/** Or this many times the longest pause between outputs so far. */
+/** The wait is at least this many times the longest pause between outputs so far. */
 const PATIENCE_FACTOR = 4
 
 /** The runner has reached its verdict, so there is nothing left to measure. */
@@ -24,12 +24,12 @@ export class RunEnded extends KafketteError {
   }
 }
 
-/** What was observed while the service worked. */
+/** The measurements of one period in which the service was working. */
 export interface Window {
   readonly records: number
   readonly elapsedMs: number
   readonly usage: Usage
-  /** Of this process, which has the brokers and the generator. */
+  /** The CPU time of this process, which runs the brokers and the generator. */
   readonly ownCpuMs: number
   readonly ownBusyShare: number
 }

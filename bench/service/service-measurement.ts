@@ -21,7 +21,7 @@ import {
 
 /** The runner needs the rest of a run's IDs for its first and last inputs. */
 const RECORD_BUDGET = 0.9 * MAX_RECORDS
-/** In backlogs: finding the size and the experiments, and then the fixed rates of each run. */
+/** The record budget in backlogs: for sizing and the experiments, and for each run's fixed rates. */
 const BUDGET = { fixed: 4, paced: 0.25 }
 const FIRST_RECORDS_PER_INSTANCE = 12
 const MAX_GROWTH = 8
@@ -32,7 +32,7 @@ const MAX_DURATION_FACTOR = 5
 /** A shorter drain mostly measures how fast this process reads outputs. */
 const MIN_DRAIN_MS = 400
 const SATURATED_SHARE = 0.85
-/** For a thread that also runs the service, which pauses between its batches. */
+/** The saturation threshold of a thread that also runs the service, which pauses between batches. */
 const SHARED_SATURATED_SHARE = 0.7
 const PACED = { minRecords: 5, durationFactor: 0.5 }
 /** A partition with this many times its fair share may be hot. */

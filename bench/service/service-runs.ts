@@ -24,7 +24,7 @@ const NEEDS_IDS =
 export type RunHooks = Pick<AppRunOptions, 'signal' | 'onProgress' | 'onOutput'>
 type Options = Pick<AppRunOptions, 'baseline' | 'plan' | 'drive' | 'environment' | 'isProbe'>
 
-/** The runs of one service share what the first has learned about its outputs. */
+/** Runs one service repeatedly. Later runs reuse the outputs that the first has learned. */
 export class ServiceRuns {
   /** The topics and groups that the service has used so far. */
   readonly topics = new Set<string>()

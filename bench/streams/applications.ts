@@ -7,7 +7,7 @@ import { LaunchedProcess, type Command } from '../../fixture/launch/process/laun
 import { BUILT_MAIN } from '../support/contenders.ts'
 
 const BUILT_STREAMS = new URL('../platform/streams/index.js', BUILT_MAIN)
-/** What a Streams application depends on. The broker's jars would slow down class loading. */
+/** The dependencies of a Streams application. The broker's jars would slow down class loading. */
 const STREAMS_JARS =
   /^(kafka-clients|kafka-streams-\d|rocksdbjni|jackson-(core|databind|annotations)|slf4j-|lz4|snappy|zstd)/
 

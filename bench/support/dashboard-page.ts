@@ -14,7 +14,7 @@ const POLL_MS = 250
 const TIMEOUT_MS = 30_000
 const CLICK_GAP_MS = 230
 
-/** The selectors of what each view draws for a producer's load. */
+/** The selectors of the elements that each view draws for a producer's load. */
 const DRAWN = { map: 'main a[aria-label^="Service"]', flow: '.flow .replica' }
 
 type WatchedView = keyof typeof DRAWN

@@ -1,4 +1,4 @@
-// Starts a Compose project privately, describes it for a scenario, and stops it.
+// Starts a Compose project without published ports, describes it for a scenario, and stops it.
 import {
   planProject,
   RunningProject,

@@ -13,7 +13,7 @@ import {
 import { colors } from '../../src/real/colors.ts'
 import { widthOf } from '../columns.ts'
 
-/** What runs, what is translated and what is skipped, in the order of the file. */
+/** Lists the services that run, are translated and are skipped, in the order of the file. */
 export function describePlan({ project, servers, skipped, scripts }: ProjectPlan): string {
   const scripted = new Set(scripts.map(({ service }) => service))
   const unrelated = skipped.filter(

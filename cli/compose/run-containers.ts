@@ -56,7 +56,7 @@ export async function startEngine(flags: ContainersFlags): Promise<ReadyService>
     banner: '',
     failure: new Promise(() => {}),
     get diagnose(): ReadyService['diagnose'] {
-      // A rejected container is the better explanation.
+      // A rejected container explains the failure better than a cluster's diagnosis.
       if (engine.clusters.length === 0 || engine.rejections.size > 0) return undefined
       return (options) => diagnoseClusters(engine.clusters, options)
     },

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 
-/** What only a clone has, relative to `docs/`. `files` in package.json leaves these out. */
+/** The pages that only a clone has, relative to `docs/`. `files` in package.json excludes them. */
 const CONTRIBUTOR_PAGES = [
   { name: /^contributing$/, path: '../CONTRIBUTING.md' },
   { name: /^architecture$/, path: 'architecture.md' },

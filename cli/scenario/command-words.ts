@@ -27,7 +27,7 @@ export function readCommandLine(
       )
     }
 
-    // Connectors claim a guarantee of their own.
+    // The connectors define their own delivery guarantee, so the flag's default does not apply.
     const expect = parsed.getOptionValueSource('expect') === 'default' ? undefined : flags.expect
     return { names, command: [], flags: { ...flags, expect }, typed: [], parse }
   }

@@ -48,7 +48,7 @@ export async function reportRun(
   { line, ...context }: ViewContext & { readonly line?: CommandLine },
   start: Start,
 ): Promise<void> {
-  // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
+  // Writes at once, to fail early on an unwritable file and to replace a stale one.
   if (flags.junit !== undefined) writeOutput('--junit', flags.junit, '')
   await viewRuns(flags, context, (viewer) =>
     run(async (hooks) => addNextCommand(await start(hooks), line), flags, viewer),

@@ -248,7 +248,7 @@ async function* runPlanControls(
     const isPreferred = shown === null || (shown.isDetected && !result.isDetected)
     if (control.mutant === undefined && isPreferred) {
       shown = result
-      // Such a run may pass, but the scenario's lesson does not hold for it.
+      // Such a run may pass, but the scenario's conclusion does not apply to it.
       if (control.mustFail === undefined) options.viewer?.conclude({ summary: control.description })
       options.viewer?.keep(`This is the negative control "${control.name}".`, result.detail)
     }

@@ -63,7 +63,7 @@ export async function runInit(
   }
 }
 
-/** A file that cannot be written should not waste a run. */
+/** Fails before the run if the file cannot be written. */
 function checkTarget(file: string, force: boolean): void {
   if (!/\.m?[jt]s$/.test(file)) {
     throw new ConfigError(`expected a file name that ends in .mjs, .js, .mts or .ts, not "${file}"`)

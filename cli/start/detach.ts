@@ -44,7 +44,7 @@ export async function detach(name: string, isJson: boolean): Promise<void> {
   )
 }
 
-/** In the background process: takes the name, and stops on request or if `detach` gives up. */
+/** Registers the background process under the name. It stops on request, or if `detach` gives up. */
 export function claim(name: string, stop: StopRequest): DetachedCluster {
   const cluster = new DetachedCluster(name)
   cluster.claim(() => stop.request('kafkette stop'))

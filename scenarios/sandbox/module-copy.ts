@@ -5,7 +5,7 @@ export type Members = Record<string, unknown>
 export type Escapes = Pick<Runtime, 'escape'>
 
 interface Restrictions {
-  /** What the functions that end the run have in common, such as `TLS`. */
+  /** The feature that the unsupported functions need, such as `TLS`. */
   readonly need?: string
   /** Node's functions that neither perform I/O nor change the worker's state. */
   readonly pure?: readonly string[]
@@ -44,7 +44,7 @@ export function restrictedCopyOf<T = Members>(
   }) as T
 }
 
-/** Adds each function that only `real` has, such as one of a later Node release, as an escape. */
+/** Adds a stub that ends the run for each function that only `real` has, as in a later Node. */
 export function escapeMissing(
   simulated: object,
   real: object,

@@ -1,4 +1,4 @@
-// What the simulated built-in modules need from the process that loads them.
+// The interface between the simulated built-in modules and the process that loads them.
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import type { Random } from '../../src/ports/random.ts'

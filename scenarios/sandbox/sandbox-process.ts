@@ -8,7 +8,7 @@ import type {
 } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 
-/** Where control passes between a program and the simulation. */
+/** The calls that pass control between a program and the simulation. */
 export interface Boundary {
   /** Runs a callback of the program, now or later, but in order. */
   enter(fn: () => void): void

@@ -83,7 +83,7 @@ export class ServiceProcess implements ProcessContext {
   #factories: Factories = {}
   #isEntryPending = false
   #isExiting = false
-  /** Whether an `exit` listener has waited in vain for a worker. */
+  /** Whether an `exit` listener has timed out waiting for a worker. */
   #awaitsWorkers = false
 
   constructor(options: ServiceProcessOptions, thread?: Thread) {

@@ -37,7 +37,7 @@ interface TimerState {
   chain: number
 }
 
-/** Stands in for Node's `Timeout` and `Immediate` objects. */
+/** Replaces Node's `Timeout` and `Immediate` objects. */
 export class Timeout {
   readonly #state: TimerState
   readonly #tag: TimerTag

@@ -6,7 +6,7 @@ import type {
 } from '../../dashboard/model/index.ts'
 import type { RecordCell } from '../../failures/history/traffic.ts'
 
-/** Findings with shorter gaps between them are one burst. */
+/** Findings that are closer together than this form one burst. */
 const BURST_GAP_MS = 5000
 const MAX_INCIDENTS = 24
 const MAX_FINDINGS = 2000
@@ -49,7 +49,7 @@ export class IncidentLog {
     this.#undecided.push(finding)
   }
 
-  /** Call whenever the ledger is consistent, which it is not halfway through a change of leader. */
+  /** Call whenever the ledger is consistent, which it is not during a leader change. */
   settle(nowMs: number): void {
     if (this.#undecided.length === 0) return
 
@@ -141,7 +141,7 @@ function brokerOf(
 ): number | undefined {
   if (kind !== 'lost') return partition.leader < 0 ? undefined : partition.leader
 
-  // A deposed leader acknowledges records that the ledger has never seen in a log.
+  // A deposed leader can acknowledge records that the ledger has never seen in a log.
   const isRecord = ({ offset, key, value }: RecordCell): boolean =>
     offset === record.offset && key === record.key && value === record.value
   return broker ?? partition.replicas.find(({ log }) => log?.tail?.cells.some(isRecord))?.broker

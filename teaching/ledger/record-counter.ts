@@ -20,7 +20,7 @@ export interface PlacedRecord extends TopicPartition {
 
 export type CountedRecord = PlacedRecord & RecordCell
 
-/** Receives what the clients experience, for a checker. */
+/** Receives the clients' acknowledgements and processed records, for a checker. */
 export interface RecordListener {
   /** The offset is -1 with acks=0. */
   onAcknowledged(record: PlacedRecord, acks: -1 | 0 | 1): void
@@ -37,16 +37,16 @@ export interface CounterOptions {
 /** The applications whose records are counted. */
 export interface RecordSource {
   readonly identify: Identify
-  /** The records that the group's living members have polled and will still process. */
+  /** The records that the group's live members have polled and will still process. */
   heldBy(group: string): readonly PlacedRecord[]
 }
 
 /** The member of a group that has processed a record. */
 export interface Processor extends Pick<LedgerFinding, 'client' | 'isOnlyPolled'> {
   readonly group: string
-  /** A share group delivers records in any order, so it cannot pass one. */
+  /** A share group delivers records in any order, so it cannot skip a record. */
   readonly isShared?: boolean
-  /** Such a consumer rightly passes a transaction's records if that was aborted. */
+  /** A read_committed consumer legitimately skips the records of aborted transactions. */
   readonly isReadCommitted?: boolean
 }
 
@@ -55,7 +55,7 @@ interface Group {
   readonly counts: { processed: number; skipped: number; repeated: number }
 }
 
-/** Judges a run's records from its clients' reports and the leaders' logs. It only observes. */
+/** Counts lost, duplicated and skipped records from the clients' reports and the leaders' logs. */
 export class RecordCounter {
   readonly incidents: IncidentLog = new IncidentLog()
   readonly ledger: RecordLedger
@@ -84,13 +84,13 @@ export class RecordCounter {
     }))
   }
 
-  /** The group starts over on purpose, so its earlier records no longer count. */
+  /** Call when the group's offsets are reset on purpose, to discount its earlier records. */
   forgetGroup(group: string): void {
     this.#groups.delete(group)
     this.logs.forgetGroup(group)
   }
 
-  /** With acks=0, the record can be lost only after `endTransit`. */
+  /** With acks=0, the record can count as lost only after `endTransit`. */
   acknowledge(record: CountedRecord, acks: -1 | 0 | 1): void {
     if (acks === 0) this.ledger.acknowledge(record.id, true)
     else this.endTransit(record)
@@ -98,7 +98,7 @@ export class RecordCounter {
     this.#listener?.onAcknowledged(record, acks)
   }
 
-  /** An acknowledged record has reached the log, or never will. */
+  /** Call when an acknowledged record has reached the log, or never will. */
   endTransit(record: CountedRecord): void {
     const { ledger } = this
     const wasLost = ledger.isLost(record.id)

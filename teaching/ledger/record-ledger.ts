@@ -6,7 +6,7 @@ const UNACKNOWLEDGED = 0
 const IN_TRANSIT = 1
 const ACKNOWLEDGED = 2
 
-/** What has become of each record of a run, at seven bytes per record. IDs start at 1. */
+/** The state of each record of a run, at seven bytes per record. IDs start at 1. */
 export class RecordLedger {
   readonly #counts = { acknowledged: 0, lost: 0, duplicated: 0, failed: 0 }
   readonly #states = new DenseNumbers(Uint8Array)
@@ -38,7 +38,7 @@ export class RecordLedger {
     return this.#lastId >= this.#limit
   }
 
-  /** Enters a record that the client is about to send. */
+  /** Registers a record that the client is about to send, and returns its ID. */
   nextId(client: string): number {
     if (!this.#clients.includes(client)) this.#clients.push(client)
 
@@ -59,7 +59,7 @@ export class RecordLedger {
     return this.#copies.get(id) === 0 && this.#states.get(id) === ACKNOWLEDGED
   }
 
-  /** Tells a record's present loss from an earlier one, after which the record came back. */
+  /** Distinguishes a record's current loss from an earlier one, after which the record reappeared. */
   lossesOf(id: number): number {
     return this.#losses.get(id)
   }
@@ -78,7 +78,7 @@ export class RecordLedger {
     this.#change(id, () => this.#copies.add(id, 1))
   }
 
-  /** A new leader does not have the copy. */
+  /** Call when a new leader does not have the copy. */
   dropCopy(id: number): void {
     this.#change(id, () => this.#copies.add(id, -1))
   }
@@ -87,7 +87,7 @@ export class RecordLedger {
     this.#expired.add(id, 1)
   }
 
-  /** A new leader still has a copy that the previous one had expired. False if none has expired. */
+  /** Call when a new leader has a copy that the previous one had expired. False if none has expired. */
   reviveCopy(id: number): boolean {
     if (this.#expired.get(id) === 0) return false
     this.#expired.add(id, -1)

@@ -89,7 +89,7 @@ async function runWithCrash(env: LessonEnvironment, app: Application): Promise<r
   await startInstance(env, FIRST, app)
   await env.until(`the crash at ${FATAL_PAYMENT}`, () => !first.isRunning)
   await env.step(`${SECOND} takes over`)
-  // This spares the student the wait for the session timeout.
+  // Removing the members saves the student the wait for the session timeout.
   for (const { memberId } of (await env.admin.groups.describe(GROUP)).members) {
     await env.admin.groups.removeMember(GROUP, memberId, 'the consumer was killed')
   }

@@ -4,7 +4,7 @@ import type { LessonAction, LessonState, LessonSummary } from './lesson-state.ts
 import type { SandboxAction, SandboxState } from './sandbox.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
 
-/** What a run begins with. */
+/** The initial configuration of a run. */
 export type Setup =
   /** The first screen. */
   | { readonly kind: 'welcome' }

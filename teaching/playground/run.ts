@@ -9,12 +9,12 @@ import type { RunSpec, TimedAction } from './link.ts'
 const PREPARATION_LIMIT_US = 300_000_000
 const CHECK_LENGTH = 8
 
-/** A message that has arrived or, without an ID, a step of a recording. */
+/** A point at which a single step stops: a message's arrival or, without an ID, a recorded step. */
 export type Stop = Pick<MessageState, 'kind'> & { readonly id: number | null }
 
 /**
- * Simulates an activity forwards, and applies the actions of its spec when their times come. It only
- * ever rests between two microseconds, so the trace does not depend on where it has rested.
+ * Simulates an activity forwards, and applies the actions of its spec at their times. It pauses
+ * only between two microseconds, so the trace does not depend on where it has paused.
  */
 export class ActivityRun {
   readonly activity: Activity
@@ -22,9 +22,9 @@ export class ActivityRun {
   startUs: number | null = null
   /** Why the run cannot continue. */
   error: string | null = null
-  /** Whether the trace differs from the one of which the spec has a check. */
+  /** Whether the trace hash differs from the one in the spec's `check`. */
   hasDiverged = false
-  /** The messages that arrived in the microsecond after which the run rests. */
+  /** The messages that arrived in the last microsecond before the run paused. */
   arrivals: Stop[] = []
   readonly #world: SimWorld
   #spec: RunSpec

@@ -38,7 +38,7 @@ export class Timeline {
   #feedVersion = -1
   #activityJson = ''
 
-  /** Adds the arrivals after which the run rests. */
+  /** Adds the arrivals at which the run has paused. */
   addArrivals(atUs: number, messages: readonly Stop[]): void {
     // Messages of the same microsecond are one step.
     const message = messages.find(({ kind }) => kind !== 'routine') ?? messages[0]

@@ -44,7 +44,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
         progress.next += 1
         if (seed === undefined) return
         const outcome = await slot.run(seed, options.swarm)
-        // Aborting kills the worker, which says nothing about its seed.
+        // Aborting kills the worker, which is not a failure of its seed.
         if (options.signal.aborted && outcome.verdict === 'harness-error') return
         outcomes.set(seed, outcome)
         progress.ranNow += 1

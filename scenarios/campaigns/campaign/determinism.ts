@@ -82,7 +82,7 @@ export interface DeterminismResult {
   readonly differences: readonly RunDifference[]
 }
 
-/** One process with the runs it makes; each is compared with the first run of its seed. */
+/** One process and its runs. Each run is compared with the first run of its seed. */
 interface Batch {
   readonly order: readonly number[]
   /** By the index in `order`. */

@@ -44,7 +44,7 @@ export function roleIn(reason: string): NodeRole {
   return letter === 'c' ? 'controller' : 'combined node'
 }
 
-/** What two failures of the same kind have in common. */
+/** Normalizes a reason, so that two failures of the same kind compare equal. */
 export function sentenceOf(reason: string): string {
   const line = reason.split('\n', 1)[0] ?? ''
   const sentence = line.split(/\. |; /, 1)[0] ?? ''

@@ -1,4 +1,4 @@
-// What the kafkajs sandbox needs from Node, as far as kafkajs uses it.
+// Browser replacements for the Node APIs that the kafkajs sandbox needs.
 // @ts-expect-error This port of `node:events` has no declarations.
 import Emitter from 'events3'
 import { present } from '../../../src/base/assert.ts'

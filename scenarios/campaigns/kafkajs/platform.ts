@@ -1,4 +1,4 @@
-// What the kafkajs sandbox needs from Node.
+// The Node APIs that the kafkajs sandbox needs.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { compileFunction } from 'node:vm'

@@ -1,6 +1,6 @@
 import { mutantsOf, type Mutant } from './mutant.ts'
 
-/** Bugs of Connect: offsets of sources and sinks. */
+/** Bugs in Connect's source and sink offsets. */
 export const CONNECT_MUTANTS: readonly Mutant[] = mutantsOf('connect', [
   {
     name: 'source-offset-before-the-ack',

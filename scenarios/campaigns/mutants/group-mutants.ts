@@ -1,6 +1,6 @@
 import { mutantsOf, type Mutant } from './mutant.ts'
 
-/** Bugs of the group coordinator. */
+/** Bugs in the group coordinator. */
 export const GROUP_MUTANTS: readonly Mutant[] = mutantsOf('groups', [
   {
     name: 'stale-generation-accepted',

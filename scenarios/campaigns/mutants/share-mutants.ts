@@ -1,6 +1,6 @@
 import { mutantsOf, type Mutant } from './mutant.ts'
 
-/** Bugs of share groups, at the leaders of their partitions. */
+/** Bugs in share groups, at the partition leaders. */
 export const SHARE_MUTANTS: readonly Mutant[] = mutantsOf('shares', [
   {
     name: 'shared-records-forgotten',

@@ -1,6 +1,6 @@
 import { mutantsOf, type Mutant } from './mutant.ts'
 
-/** Bugs of transactions: at their coordinator, on partitions, in the offsets of groups and in the client. */
+/** Bugs in transactions: in the coordinator, in partitions, in group offsets and in the client. */
 export const TRANSACTION_MUTANTS: readonly Mutant[] = mutantsOf('transactions', [
   {
     name: 'markers-before-the-decision',

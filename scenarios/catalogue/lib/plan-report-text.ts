@@ -18,7 +18,7 @@ const TEXT_WIDTH = 88
 export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broken' | 'reason'> {
   /** Names the skipped faults and the expectations that were not checked. */
   readonly warning?: string
-  /** What failed and why. */
+  /** A sentence that names the failure and its cause. */
   readonly summary: string
   readonly json: string
   readonly text: string

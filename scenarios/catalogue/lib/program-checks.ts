@@ -1,10 +1,11 @@
-// Results for the custom checks of the built-in programs, which report what they saw either way.
+// Helpers for the custom checks of the built-in programs, which report their evidence even on a
+// pass.
 import assert from 'node:assert/strict'
 import type { CustomExpectation, Figures, Hook, RunContext } from '../../chaos/index.ts'
 import { present } from '../../../src/base/assert.ts'
 import { listOf } from './expectation.ts'
 
-/** Each check returns what it saw, or throws. */
+/** Each check returns a description of its evidence, or throws. */
 export type EvidenceChecks<Evidence> = Readonly<Record<string, (evidence: Evidence) => string>>
 
 /** The expectations and figures of a scenario whose `settle` collects `state.evidence`. */

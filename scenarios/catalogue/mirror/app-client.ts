@@ -24,7 +24,7 @@ export interface RunningConsumer {
   readonly offsets: readonly number[]
 }
 
-/** The kafkajs clients of one imaginary application process, which can crash at any moment. */
+/** The kafkajs clients of one simulated application process, which can crash at any moment. */
 export class AppClient {
   readonly #kafka: Kafka
   readonly #sockets = new Set<Socket>()

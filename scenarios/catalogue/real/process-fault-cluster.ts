@@ -1,4 +1,4 @@
-// A cluster of real processes, as the definitions of faults see it.
+// Implements the cluster interface of the fault definitions for real processes.
 import { diskOptionsOf } from '../../../fixture/internal.ts'
 import {
   fromPromise,

@@ -1,4 +1,4 @@
-// The capabilities of the proxies between real processes.
+// Implements the network faults for the proxies between real processes.
 import {
   APPLIED,
   undoAll,

@@ -14,7 +14,7 @@ const TOPICS = { orders: { partitions: 3 }, lines: { partitions: 1 } }
 /** Long enough for a busy machine. */
 const WAIT = { timeoutMs: 90_000 }
 
-/** What the clients and the brokers reported in one run. */
+/** The events that the clients and the brokers reported in one run. */
 interface Observed {
   readonly acked: { readonly value: string; readonly partition: number; readonly atMs: number }[]
   failedSends: number

@@ -8,7 +8,7 @@ import { override, siteOfStack } from './call-sites.ts'
 
 const INTERVAL = 'sandbox.interval'
 const TAGS = new Set(['sandbox.timeout', INTERVAL])
-/** The watch outlasts its last timer by this time, so a shorter timer needs no attention. */
+/** The watch continues for this long after its last timer, so shorter timers need no tracking. */
 const SETTLE_MS = 2000
 const ORIGIN_FRAMES = 20
 const PACKAGE = /^.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/
@@ -84,7 +84,7 @@ export class TimerWatch {
       after: (delayMs, tag, fn) => {
         if (delayMs < SETTLE_MS || !TAGS.has(tag)) return clock.after(delayMs, tag, fn)
 
-        // The first thing that an interval does when it fires is to set its next turn.
+        // When an interval fires, it first schedules its next run.
         const origin = this.#repeating ?? this.#findOrigin()
         const pending = { ...origin, delayMs, dueMs: this.#nowMs() + delayMs }
         this.#repeating = null

@@ -1,5 +1,5 @@
-// Stands in for the native addon of better-sqlite3 in one process. The real addon opens the private
-// copy of the file and runs every statement, so values and errors are exact.
+// Replaces the native addon of better-sqlite3 in one process. The real addon opens the private copy
+// of the file and runs every statement, so values and errors are exact.
 import { escaping, type Members } from '../module-copy.ts'
 import type { Runtime } from '../runtime.ts'
 import {

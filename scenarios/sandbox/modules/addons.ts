@@ -1,4 +1,4 @@
-// Decides what happens to a native addon. One that is not listed here ends the run.
+// Decides how a native addon is simulated. An addon that is not listed here ends the run.
 import { createRequire } from 'node:module'
 import type { ProcessContext } from '../process/context.ts'
 import type { PackageScope } from './package-scope.ts'
@@ -16,7 +16,7 @@ export interface Addon {
 /** Checksums and codecs. The result of each synchronous call depends only on its arguments. */
 const PURE_ADDONS =
   /^(@node-rs\/(crc32|xxhash)|(@napi-rs\/)?snappy|(@antoniomuso\/)?lz4-napi|msgpackr-extract)(-(linux|darwin|win32)-[\w-]+)?$/
-/** It selects the package's binary, for which it may start a child process to identify the C library. */
+/** A package's loader selects its binary, and may start a child process to identify the C library. */
 const LOADER = /[\\/](?:node-)?index\.c?js$/
 
 /** The addons that use files, by package, with the file at which the host takes over. */

@@ -31,7 +31,7 @@ export interface RequireSteps {
 
 const REQUIRE_STEPS = new Set<PropertyKey>(['require', '_load', '_resolveFilename'])
 
-/** The loader never calls a replacement for Node's other internals, so installing one escapes. */
+/** The loader never calls a replacement for Node's other internals, so installing one ends the run. */
 function rejectHooks<Target extends object>(
   host: ModuleHost,
   name: string,
@@ -73,7 +73,7 @@ export class Extensions {
     })
   }
 
-  /** Escapes if Node would pass this file to a handler that the service has added. */
+  /** Ends the run if Node would pass this file to a handler that the service has added. */
   check(path: string): void {
     if (this.#added.size > 0 && this.#added.has(extname(path))) this.#escape(extname(path))
   }

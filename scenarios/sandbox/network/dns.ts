@@ -8,7 +8,7 @@ import type { NetworkStack } from './network-stack.ts'
 
 type Callback = (error: Error | null, ...results: unknown[]) => void
 
-/** Simulates `lookup`. The other functions query a name server, so they escape. */
+/** Simulates `lookup`. The other functions query a name server, so they end the run (see `escape`). */
 export function createDns(stack: NetworkStack): { promises: object } {
   function lookup(host: string, ...args: unknown[]): void {
     const callback = args.at(-1) as Callback
@@ -62,7 +62,7 @@ function findAddress(stack: NetworkStack, host: string, { family }: LookupOption
   return { address: stack.ipOf(host), family: 4 }
 }
 
-/** Constructing a resolver sends no query. Its methods escape like the module's functions. */
+/** Constructing a resolver sends no query. Its methods end the run, like the module's functions. */
 function createResolverClass(exports: Members): object {
   class Resolver {
     /** No query is ever pending. */

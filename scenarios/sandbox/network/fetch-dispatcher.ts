@@ -109,7 +109,7 @@ export class FetchDispatcher {
   }
 }
 
-/** Escapes if fetching the URL needs a connection that the simulation cannot make. */
+/** Ends the run if fetching the URL needs a connection that the simulation cannot make. */
 export function checkOrigin(stack: NetworkStack, url: URL): void {
   if (url.protocol === 'https:') stack.runtime.escape(`TLS (fetch ${url.origin})`)
   if (url.protocol === 'http:')

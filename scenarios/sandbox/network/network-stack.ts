@@ -49,7 +49,7 @@ export class NetworkStack {
     return ip
   }
 
-  /** Returns the address for `Network.connect`, or escapes if the simulation does not have it. */
+  /** Returns the address for `Network.connect`, or ends the run if the simulation does not have it. */
   route(host: string, port: number): Address {
     const address = { host: this.#namesByIp.get(host) ?? host, port }
     if (this.runtime.canReach(address)) return address

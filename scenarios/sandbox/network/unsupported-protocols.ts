@@ -1,4 +1,4 @@
-// Libraries import and configure these modules without using them, so only I/O escapes.
+// Libraries import and configure these modules without using them, so only I/O ends the run.
 import http from 'node:http'
 import { getBuiltinModule } from 'node:process'
 import { PassThrough } from 'node:stream'

@@ -53,7 +53,7 @@ const SIMULATED: Readonly<Record<string, (context: ProcessContext) => unknown>> 
 
 const REFLECT = Object.getOwnPropertyDescriptors(Reflect)
 
-/** When garbage is collected differs between runs, so a service never sees it happen. */
+/** Garbage collection times differ between runs, so a service's weak references are never cleared. */
 class StrongRef {
   readonly #target: unknown
 

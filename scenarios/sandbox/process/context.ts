@@ -17,7 +17,7 @@ export interface ProcessLoop extends Pick<Clock, 'after' | 'cancel' | 'monoMs' |
 
 export type WaitResult = 'ok' | 'timed-out'
 
-/** What the threads of one process share. `ThreadGroup` describes each member. */
+/** The state that the threads of one process share. `ThreadGroup` describes each member. */
 export interface Threads {
   lastId: number
   wait(context: ProcessContext, cell: Uint8Array, timeoutMs: number): WaitResult

@@ -1,4 +1,4 @@
-// `node:worker_threads`. A worker is a simulated process that shares its parent's fate.
+// `node:worker_threads`. A worker is a simulated process that ends with its parent.
 import { EventEmitter } from 'node:events'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -1,7 +1,7 @@
 import type { Address } from '../../../src/ports/network.ts'
 import { CLIENT_PORT } from '../plan/cluster-nodes.ts'
 
-/** Leads to a running broker, wherever that is. No broker advertises it. */
+/** An address that reaches any running broker. No broker advertises it. */
 export const STABLE_BOOTSTRAP: Address = { host: 'bootstrap', port: CLIENT_PORT }
 
 const FIRST_NEW_PORT = 9200

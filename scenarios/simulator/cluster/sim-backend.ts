@@ -315,7 +315,7 @@ export class SimBackend implements Backend {
     )
   }
 
-  /** Maintenance that did not get to its end must not count as tested. */
+  /** Maintenance that did not complete must not count as tested. */
   #noteFailed(fault: Fault, { message }: Error): void {
     this.onStep(`The fault ${faultName(fault.kind)} did not finish: ${message}`, true)
 

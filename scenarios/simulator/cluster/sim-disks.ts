@@ -1,4 +1,4 @@
-// The capabilities of simulated disks.
+// Implements the disk faults for simulated disks.
 import { APPLIED, type Capabilities, type Effect } from '../../../failures/faults/index.ts'
 import type { SimDisk } from '../../../src/sim/sim-disk.ts'
 import type { SimRandom } from '../../../src/sim/sim-random.ts'

@@ -1,4 +1,4 @@
-// A simulated cluster, as the definitions of faults see it.
+// Implements the cluster interface of the fault definitions for the simulator.
 import {
   resolveTarget,
   resultOf,

@@ -1,4 +1,4 @@
-// The capabilities of the simulated network.
+// Implements the network faults for the simulated network.
 import { APPLIED, undoAll, type Capabilities, type Peers } from '../../../failures/faults/index.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'

@@ -8,7 +8,7 @@ import { REPLICATION_PROBES } from './replication.ts'
 import { STORAGE_PROBES } from './storage.ts'
 import { TRANSACTION_PROBES } from './transactions.ts'
 
-/** Every probe. What is in none of the profiles is counted, and not missed. */
+/** All probes. A probe without a profile is counted, but not reported if it is never hit. */
 export const PROBES: readonly EventProbe[] = [
   ...REPLICATION_PROBES,
   ...PRODUCING_PROBES,

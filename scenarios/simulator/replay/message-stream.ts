@@ -74,7 +74,7 @@ export class MessageStream implements PipeTap {
   }
 }
 
-/** A message on its way through a pipe. */
+/** A message in flight in a pipe. */
 export class Flight {
   readonly id: number
   readonly message: ObservedMessage

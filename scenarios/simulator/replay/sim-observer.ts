@@ -23,7 +23,7 @@ export class SimObserver {
   beforeTruncation: (() => void) | null = null
   /** Replaced by the owner of Connect workers that are not part of the plan. */
   workers: () => readonly WorkerState[]
-  /** Lets the stage's owner add what only it knows, such as the labels of its own faults. */
+  /** Lets the owner add its own data to a frame, such as the labels of its faults. */
   amend: (frame: Frame) => Frame = (frame) => frame
   readonly #backend: ObservedSimulation
   readonly #nodes: SimNodes

@@ -26,7 +26,7 @@ const PAIR_PERMILLE = 400
 const FIRST_PAIR_PERMILLE = 700
 const DATA_LOSS_PERMILLE = 350
 const AT_PROBE_PERMILLE = 120
-/** A node that is down for the rest of the chaos leaves less to test. */
+/** The share of crashes that last until the heal phase. They leave less to test, so it is low. */
 const FOR_GOOD_PERMILLE = 80
 /** Long enough for all ISRs to be full before a disk loses data. */
 const CALM_AROUND_DATA_LOSS_MS = 2500
@@ -76,7 +76,7 @@ export function enabledKinds(
 ): ReadonlySet<FaultKind> {
   const permilleOf = (kind: FaultKind): number => {
     if (kind === 'recreate-topic') return recreatedPermille
-    // A node cannot outlive its only log directory.
+    // A node cannot keep running without its only log directory.
     if (kind === 'log-dir-failure' && properties['log.dirs'] === undefined) return 0
     return MOVERS.has(kind) ? MOVER_ENABLED_PERMILLE : ENABLED_PERMILLE
   }

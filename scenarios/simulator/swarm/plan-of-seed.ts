@@ -23,7 +23,7 @@ import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
 const OVER_BUDGET_PERMILLE = 150
 const RESTARTS_ONLY_PERMILLE = 120
 const TASK_FAILURE_ONLY_PERMILLE = 60
-/** Chance alone gives that plan to too few seeds for every campaign to evaluate task-isolation. */
+/** Too few seeds would get that plan by chance for every campaign to evaluate task-isolation. */
 const TASK_ISOLATION_EVERY = 100
 const LATE_ENDS_ONLY_PERMILLE = 50
 const HEAL_LIMIT_MS = 60_000

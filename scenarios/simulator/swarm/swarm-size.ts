@@ -25,7 +25,7 @@ export interface SizeRule {
   /** Applies to the `quorum` profile. */
   readonly quorumControllers: Weights<number>
   readonly maxProducers: number
-  /** Mostly slow, so that a campaign spends its time on faults rather than requests. */
+  /** Mostly long intervals, so that a campaign spends its time on faults rather than requests. */
   readonly producerEveryMs: Weights<number>
   readonly readerEveryMs: Weights<number>
   /** replica.fetch.wait.max.ms, which dominates the cost of an idle cluster. */

@@ -4,10 +4,7 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { type Operation } from '../history/operation.ts'
 import { type IncarnationContext } from './workload-actor.ts'
 
-/**
- * `fail` had no effect; `info` may have. A wrong `fail` is a false alarm, a wrong `info` hides a
- * bug.
- */
+/** `fail` had no effect; `info` may have. A wrong `fail` is a false alarm, a wrong `info` hides a bug. */
 export type Unsuccessful = 'fail' | 'info'
 
 type Reasons = ReadonlyMap<number, string>

@@ -3,7 +3,7 @@ import { withStorage } from '../../../dashboard/app/index.ts'
 
 /**
  * Adds `names` to the lessons or challenges that the viewer has completed, and returns all of them.
- * The browser keeps the names, if it may.
+ * They are kept in the browser's storage, if that is available.
  */
 export function useCompleted(
   kind: 'lesson' | 'challenge',

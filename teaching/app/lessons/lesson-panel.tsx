@@ -36,10 +36,10 @@ interface LessonPanelProps<Progress = LessonProgress> {
   readonly course: Course
   readonly progress: Progress
   readonly commands: LessonCommands
-  /** Where the student goes after the last lesson. */
+  /** The page that the student is sent to after the last lesson. */
   readonly sandboxUrl: string
   readonly pause?: Pause
-  /** Why the progress may be out of date. */
+  /** The reason why the displayed progress may be out of date. */
   readonly error?: string | null
   /** Leaves the URL's view as it is until the lesson takes its next step. */
   readonly keepsView?: boolean
@@ -70,7 +70,7 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
     if (keepsView.current !== true) openView(progress)
     keepsView.current = false
 
-    // Each step removes the button that led to it. The focus stays put if it is anywhere else.
+    // Each step removes the button that started it. Focus that is elsewhere is left alone.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
     heading.current?.closest('.guide')?.scrollTo(0, 0)
   }, [name, step, phase])
@@ -171,7 +171,7 @@ function Status({ progress, pause }: Pick<LessonPanelProps, 'progress' | 'pause'
     )
   }
 
-  // The lesson API describes its own waits, and does not know which terms the student has met.
+  // The lesson API's descriptions of its waits may use terms that the student has not learned yet.
   const { waitingFor } = progress
   const isClear =
     waitingFor !== null && findUntaughtTerms(waitingFor, stepOf(progress)).length === 0

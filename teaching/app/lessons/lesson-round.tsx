@@ -8,7 +8,7 @@ interface QuestionProps {
   readonly round: RoundPrompt
   /** The terms that the question introduces. */
   readonly terms: readonly Term[]
-  /** Null until the viewer has made it. */
+  /** Null until the viewer has made a prediction. */
   readonly prediction: string | null
   readonly onPredict: (choice: number) => Promise<unknown>
   /** Replaces the button while the action runs. */

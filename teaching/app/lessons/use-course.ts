@@ -8,7 +8,7 @@ import { useCompleted } from './completed.ts'
 
 const SHOWS_ALL_KEY = 'kafkette-shows-all'
 
-/** The lessons, and how far the student has come. */
+/** The lessons, and the student's progress through them. */
 export interface Course {
   readonly lessons: readonly CourseLesson[]
   readonly completed: readonly string[]

@@ -10,7 +10,6 @@ interface WelcomeProps {
   readonly onStart: (lesson: string) => unknown
 }
 
-/** The first screen's sentence and button. */
 export function Welcome({ course, sandboxUrl, onStart }: WelcomeProps): JSX.Element {
   const { lessons, completed } = course
   const place = useDashboard().page.isPlayground === true ? 'in' : 'behind'

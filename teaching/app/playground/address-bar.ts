@@ -26,8 +26,8 @@ export function linkToRun(request: RunRequest): string {
 }
 
 /**
- * Keeps the URL fragment and the player in agreement. Each run and each view that the viewer
- * chooses has one history entry. Going back to another view of the same run leaves the run alone.
+ * Synchronizes the URL fragment with the player. Each run and each view that the viewer selects has
+ * one history entry. Going back to another view of the same run does not restart the run.
  */
 export class AddressBar {
   readonly #player: PagePlayer
@@ -40,7 +40,7 @@ export class AddressBar {
   }
   #timer: number | undefined
 
-  /** `onRefusal` receives the reason why a URL was refused, and null when a run has begun. */
+  /** `onRefusal` receives the reason why a URL was rejected, and null when a run has begun. */
   constructor(player: PagePlayer, onRefusal: (message: string | null) => void) {
     this.#player = player
     this.#onRefusal = onRefusal

@@ -12,7 +12,6 @@ interface GuideProps {
   readonly course: Course
 }
 
-/** The panels of the current lesson, sandbox, challenge or scenario. */
 export function Guide({ playground, course }: GuideProps): JSX.Element {
   const { state, controls } = playground
   const { player, addressBar } = controls

@@ -20,7 +20,7 @@ const SKIP_MS = 500
 /** A key that is held down must not queue steps that continue long after its release. */
 const MAX_QUEUED_STEPS = 4
 
-/** What the page shows until a run is prepared. */
+/** The state that the page shows until a run is prepared. */
 const NOTHING: Pick<PlayerState, 'frame' | 'feed' | 'activity'> = {
   frame: EMPTY_FRAME,
   feed: [],
@@ -39,7 +39,7 @@ export interface PlayerState {
   readonly feed: readonly FeedItem[]
   readonly lagHistory: LagHistory
   readonly activity: ActivityState
-  /** `skipping` plays as fast as possible while the activity has a result to come. */
+  /** `skipping` plays as fast as possible until the activity has a result. */
   readonly mode: 'paused' | 'playing' | 'skipping'
   /** The loss or duplicate at which the run has paused itself. Playing or moving on clears it. */
   readonly incident: IncidentState | null
@@ -95,7 +95,7 @@ export class PagePlayer {
   #latest = NOTHING
   #queue: Promise<unknown> = Promise.resolve()
   #queued = 0
-  /** Increases with each command that makes the earlier ones obsolete. */
+  /** Incremented by each command that supersedes the earlier ones. */
   #epoch = 0
   #lastTickMs: number | null = null
   #dueTickMs: number | null = null

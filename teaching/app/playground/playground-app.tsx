@@ -18,7 +18,6 @@ const NOTHING = [] as const
 const NO_MESSAGE =
   'This step found no message. An idle cluster exchanges only routine messages, such as heartbeats.'
 
-/** The page that runs its own cluster in a Web Worker. */
 export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Element {
   const playground = usePlayground(page.startLesson)
   const { state, catalogue, controls } = playground

@@ -130,7 +130,7 @@ function useIsLasting(holds: boolean, durationMs: number): boolean {
   return holds && isLasting
 }
 
-/** Leaves a key to the browser or to the focused control if it has a meaning there. */
+/** Ignores a key that the browser or the focused control already handles. */
 function handleKey(event: KeyboardEvent, { player, attempt }: Controls): void {
   const { key, altKey, ctrlKey, metaKey, target, defaultPrevented } = event
   const isIn = (selector: string): boolean =>

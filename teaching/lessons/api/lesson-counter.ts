@@ -32,7 +32,7 @@ interface Transit {
   dueMs: number
 }
 
-/** Counts the records of a lesson's clients, on the simulator and on a live cluster alike. */
+/** Counts the records of a lesson's clients, both in the simulator and on a live cluster. */
 export class LessonCounter extends RecordCounter {
   readonly holders: Set<Holder> = new Set()
   readonly #cluster: CountedCluster
@@ -124,7 +124,7 @@ export class LessonCounter extends RecordCounter {
     }
   }
 
-  /** Stops judging the group, until its offsets are reset or it is deleted. */
+  /** Stops checking the group, until its offsets are reset or it is deleted. */
   exempt(group: string): void {
     this.#exempt.add(group)
   }

@@ -53,7 +53,7 @@ export class LessonPicture {
   }
 }
 
-/** An open transaction is routine, until it keeps other records from a consumer. */
+/** An open transaction is shown as a stall only if it blocks other records from a consumer. */
 function explainOpenTransaction(
   { topic, leader, replicas }: FramePartition,
   clients: readonly LessonClient[],

@@ -16,10 +16,10 @@ import type { Holder, LessonCounter } from './lesson-counter.ts'
 import { ProduceConnections } from './produce-connections.ts'
 import type { Configs } from './settings.ts'
 
-/** What the clients of one process have sent and received. */
+/** The records that the clients of one process have sent and received. */
 export class ProcessRecords {
   readonly name: string
-  /** Null for a process that is not judged. */
+  /** Null for a process whose records are not counted. */
   readonly counter: LessonCounter | null
   readonly waiting: WaitingRecords = new WaitingRecords()
   readonly received: ReceivedRecords = new ReceivedRecords()
@@ -138,7 +138,7 @@ export class ObservedConsumer extends Consumer {
     this.#current = null
     if (this.#holder === null || counted === undefined) return
 
-    // An abort undoes the processing, so such a group rightly processes a record again.
+    // An abort undoes the processing, so such a group legitimately processes a record again.
     if (producers.some(({ transactions }) => transactions !== null)) this.#exemptGroup()
 
     const { group, records } = this.#holder
@@ -147,7 +147,7 @@ export class ObservedConsumer extends Consumer {
     counter?.process({ group, client, isReadCommitted, isOnlyPolled: !hasHandler }, counted)
   }
 
-  /** Call when the process ends. An interrupted handler is judged by the records that it has sent. */
+  /** Call when the process ends. An interrupted handler is assessed by the records that it has sent. */
   abandon(): void {
     const { counter, producers, sent, acknowledged } = this.#process
     const holder = this.#holder
@@ -171,7 +171,7 @@ export class ObservedConsumer extends Consumer {
   }
 }
 
-/** A share group delivers a released record again on purpose, so it is not judged. */
+/** A share group redelivers a released record on purpose, so its records are not counted. */
 export class ObservedShareConsumer extends ShareConsumer {
   readonly #process: ProcessRecords
 
@@ -190,7 +190,7 @@ export class ObservedShareConsumer extends ShareConsumer {
   }
 }
 
-/** Returns the same promise, so that the caller's continuation keeps its place among the others. */
+/** Returns the same promise, so that the order of the callers' continuations does not change. */
 function observe<T>(promise: Promise<T>, onResult: (result: T) => void): Promise<T> {
   promise.then(onResult, () => undefined)
   return promise

@@ -9,7 +9,7 @@ export interface LessonSend {
   readonly id: number
   readonly content: string
   readonly timestampMs: number
-  /** The number of offsets at which it has been seen, including truncated ones. */
+  /** The number of offsets at which the record has been seen, including truncated ones. */
   places: number
   isAcknowledged: boolean
 }
@@ -54,7 +54,7 @@ export class RecordIdentities {
     const known = this.#byPlace.get(place)
     if (known?.topicId === topicId) return known.send.id
 
-    // A task rightly writes the records of an aborted transaction again.
+    // A task legitimately rewrites the records of an aborted transaction.
     const connector = batch.isTransactional ? undefined : this.connectors.get(topic)
     if (connector !== undefined && !this.#byContent.has(content)) {
       this.add(connector, { topic, key: record.key, value: record.value }, record.timestampMs)

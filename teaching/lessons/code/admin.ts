@@ -7,7 +7,6 @@ interface TopicShape {
   readonly configs?: Configs
 }
 
-/** The client that the other fragments of this file use. */
 export const ADMIN: Fragment = {
   javascript: 'const admin = kafka.admin()\nawait admin.connect()',
   python: 'admin = AdminClient({"bootstrap.servers": servers})',

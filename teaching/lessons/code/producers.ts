@@ -19,7 +19,6 @@ export interface Records {
   readonly print?: 'offset' | 'partition' | 'outcome'
 }
 
-/** A producer that sends the records. */
 export function produce(records: Records, configs: Configs = {}): readonly Fragment[] {
   return [createProducer(configs), send(records, 'producer', configs)]
 }

@@ -12,7 +12,7 @@ import { fixtureOf } from '../runner/fixture-host.ts'
 
 export const WINDOW_MS = 1000
 const PAGE = 'home'
-/** The demo prints nothing. A fatal error fails the round instead. */
+/** The demo logs nothing. A fatal error fails the round instead. */
 const SILENT = { warn: () => undefined, error: () => undefined }
 
 export interface ClickCountOptions {

@@ -20,7 +20,7 @@ export async function cleanUp(k: Cluster, ended: readonly FixtureHost[]): Promis
   await k.until.quiet()
 }
 
-/** Lets requests complete again. The reset does the rest. */
+/** Removes the faults that block requests. The reset does the rest. */
 async function repair(k: Cluster): Promise<void> {
   try {
     k.endFaults()

@@ -105,7 +105,7 @@ export class FixtureHost implements LessonHost {
     return { ...started, end }
   }
 
-  /** Adds what the brokers cannot know: the lesson's exhibits, and the state of its processes. */
+  /** Adds the data that the brokers lack: the lesson's exhibits, and the state of its processes. */
   amend(frame: Frame): Frame {
     this.counter.update()
 
@@ -191,7 +191,7 @@ export class FixtureHost implements LessonHost {
     void this.change(this.#stopOwned())
   }
 
-  /** Spares the student a controller election that the lesson is not about. */
+  /** Moves the active controller away, to avoid an election that the lesson is not about. */
   async #moveControllerOff(victim: number): Promise<void> {
     if (this.#isAboutControllers) return
     const running = (await this.state()).nodes.filter(({ process }) => process === 'running')

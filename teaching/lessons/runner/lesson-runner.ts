@@ -13,10 +13,10 @@ const PREPARE_TIMEOUT_MS = 60_000
 const ACTION_TIMEOUT_MS = 30_000
 const NO_RESULT = { prediction: null, waitingFor: null, result: null, error: null } as const
 
-/** Where one attempt at a lesson takes place: a simulation, or the demo's cluster. */
+/** The environment of one attempt at a lesson: a simulation, or the demo's cluster. */
 export interface Venue {
   readonly host: LessonHost
-  /** Resolves when the cluster is running, and has nothing left of an earlier attempt. */
+  /** Resolves when the cluster is running, and has no state from an earlier attempt. */
   open(env: LessonEnvironment): Promise<void>
   /** Runs the lesson's preparation or a round's action, and lets the student follow it. */
   present<T>(
@@ -170,7 +170,7 @@ export class LessonRunner {
       return round.act()
     })
     if (attempt.isClosed) return
-    // The student's faults stay apart, so that later rounds report them too.
+    // The student's faults are tracked separately, so that later rounds report them too.
     const own = venue.faults().filter(({ id }) => !others.some((fault) => fault.id === id))
     attempt.ownFaults = new Set(own.map(({ id }) => id))
     if (round === attempt.rounds.at(-1)) this.#completed.add(attempt.lesson.name)

@@ -1,4 +1,4 @@
-// Puts the results of `compareRecords`, which `kafkette chaos` and the fixture also use, into words.
+// Describes the results of `compareRecords`, which `kafkette chaos` and the fixture also use.
 import type { PlacedRecord } from '../../ledger/record-counter.ts'
 import { compareRecords } from '../../../src/base/compare-records.ts'
 import { count } from '../../lessons/api/phrases.ts'

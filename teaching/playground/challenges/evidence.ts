@@ -17,7 +17,7 @@ export interface AcknowledgedRecord extends PlacedRecord {
   readonly acks: -1 | 0 | 1
 }
 
-/** What the clients of a run have experienced. The run's limit on records bounds it. */
+/** The acknowledgements and deliveries of a run's clients. The run's record limit bounds them. */
 export class ClientRecords implements RecordListener {
   readonly acknowledged: AcknowledgedRecord[] = []
   /** By group. A repeated delivery is kept once. */
@@ -39,7 +39,7 @@ export interface ChallengeEvidence {
   readonly backend: SimBackend
   readonly topic: string
   readonly acknowledged: readonly AcknowledgedRecord[]
-  /** The records that each consumer group has processed, or that a living member is processing. */
+  /** The records that each consumer group has processed, or that a live member is processing. */
   readonly delivered: ReadonlyMap<string, readonly PlacedRecord[]>
   /** The leaders' logs, by partition. */
   readonly logs: readonly (readonly LeaderRecord[])[]
@@ -90,7 +90,7 @@ export function violationOf(rule: HistoryRule, evidence: ChallengeEvidence): str
   return first === undefined ? null : `${invariantLabel(rule.invariant)}: ${first.message}.`
 }
 
-/** The rules identify a record by its offset, so here any copy of a record stands for the others. */
+/** The rules identify a record by its offset, so any copy of a record represents the others here. */
 function historyOf({ topic, acknowledged, delivered, logs }: ChallengeEvidence): OperationHistory {
   const history = new OperationHistory(() => 0)
   const copies = new Map(logs.flat().map((record) => [record.id, record]))

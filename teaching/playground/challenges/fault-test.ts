@@ -52,7 +52,7 @@ export interface TestResult {
 
 /** Sends records of its own through the student's producer, during a fixed series of faults. */
 export class FaultTest {
-  /** What is happening now. */
+  /** A sentence that describes the current step. */
   progress = 'The test is starting.'
   readonly #backend: SimBackend
   readonly #startMs: number

@@ -21,8 +21,9 @@ interface Send {
 }
 
 /**
- * With acks=0, a record is acknowledged when it is written to a connection. It can count as lost only
- * once the broker has read those bytes or the network has dropped them, which this class waits for.
+ * With acks=0, a record is acknowledged when it is written to a connection. This class waits until
+ * the broker has read those bytes or the network has dropped them. Only then can the record count
+ * as lost.
  */
 export class OneWaySends {
   readonly #scheduler: Scheduler

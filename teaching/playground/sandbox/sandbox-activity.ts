@@ -13,7 +13,7 @@ const GROUP = 'billing'
 
 const POLL_MS = 100
 const PROPERTIES = {
-  // Only closed segments are compacted or deleted, so short ones keep a long run's memory level.
+  // Only closed segments are compacted or deleted, so short ones bound a long run's memory use.
   'log.roll.ms': '20000',
   'log.cleaner.dedupe.buffer.size': '1048576',
   'metadata.log.segment.ms': '60000',

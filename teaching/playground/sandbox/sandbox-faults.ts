@@ -17,7 +17,7 @@ const OUTAGES: readonly FaultKind[] = [
 ]
 const NETWORK_PARTITIONS: readonly FaultKind[] = ['cut', 'hold']
 
-/** Breaks and repairs machines with the backend's faults. It also ends those of a scenario. */
+/** Injects and removes the backend's faults for the viewer. It can also end a scenario's faults. */
 export class SandboxFaults {
   readonly #backend: SimBackend
 

@@ -18,7 +18,7 @@ import { assertSetting, describeError } from './sandbox-client.ts'
 const ATTEMPTS = 4
 const RETRY_MS = 300
 
-/** Short retention keeps the memory of a long run level. */
+/** Short retention bounds the memory use of a long run. */
 const RETENTION = { 'retention.ms': '120000', 'segment.ms': '20000' }
 
 /** Kafka's defaults. */

@@ -85,7 +85,7 @@ export class Sandbox {
     }
   }
 
-  /** The records that the group's living members have polled and will still process. */
+  /** The records that the group's live members have polled and will still process. */
   heldBy(group: string): readonly PlacedRecord[] {
     return [...this.#clients.values()].flatMap((client) =>
       client instanceof SandboxConsumer && client.subscription.group === group ? client.held : [],

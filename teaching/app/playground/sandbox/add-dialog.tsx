@@ -16,7 +16,7 @@ const NAME = {
   title: 'Start with a letter or a digit, and use only letters, digits, ".", "_" and "-".',
 }
 
-/** Something that the viewer adds with a form. */
+/** A kind of item that the viewer can add with a form. */
 export interface Addition {
   readonly title: string
   readonly kind: SandboxAction['kind']

@@ -1,4 +1,3 @@
-// The texts with which the panel introduces a sandbox, a challenge or a scenario.
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { ScenarioState } from '../../../model/playground.ts'

@@ -24,7 +24,7 @@ import { FAULT_TITLE, FaultDialog } from './fault-dialog.tsx'
 import { ActButton, SandboxContext, useSandbox } from './sandbox-context.tsx'
 import { listSettings } from './settings.ts'
 
-/** The actions that belong to no box of the picture. */
+/** The actions that do not belong to a node or client in the picture. */
 export function ClusterTools(): JSX.Element {
   const { allows } = useSandbox()
   const [dialog, setDialog] = useState<Addition | 'topics' | 'machines' | 'fault' | null>(null)

@@ -152,7 +152,7 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
   if (awaitsResult(state))
     return { label: 'Show the verdict', run: async () => player.setMode('skipping') }
 
-  // In a challenge, the faults are the way to the goal.
+  // In a challenge, the viewer has to find the right faults, so none is suggested.
   if (challenge !== undefined) return null
   if (frame.faults.length === 0) return offerCrash(player, frame)
 
