@@ -52,7 +52,6 @@ export function list<T>(parse: Parser<T>): Parser<readonly T[]> {
   return (text) => [...new Set(text.split(',').map((item) => parse(item.trim())))]
 }
 
-/** Collects the values of a repeated option. */
 export function collect(text: string, earlier: readonly string[] | undefined): readonly string[] {
   return [...(earlier ?? []), text]
 }

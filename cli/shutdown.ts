@@ -7,7 +7,6 @@ export const INTERRUPTED_CLOSE_MS = 5000
 export interface StopRequest {
   /** Resolves with the reason, such as the signal name. */
   readonly requested: Promise<string>
-  /** Aborted when shutdown is requested. */
   readonly signal: AbortSignal
   readonly request: (reason: string) => void
   /** Removes the listeners so that they do not keep the process alive. */

@@ -20,7 +20,6 @@ const DRAWN = { map: 'main a[aria-label^="Service"]', flow: '.flow .replica' }
 type WatchedView = keyof typeof DRAWN
 
 interface View {
-  /** The selector of a partition. */
   readonly partition: string
   /** A control that redraws the partitions. */
   readonly control: (page: Page, click: number) => Locator

@@ -1,4 +1,3 @@
-// Applies `kafkette chaos --compose`.
 import { hash } from 'node:crypto'
 import type { TopicsOption } from '../../fixture/index.ts'
 import { composeSettings } from '../../scenarios/chaos/index.ts'

@@ -9,7 +9,6 @@ import type { Draft } from './draft.ts'
 import { commandText as readCommandText } from './command-text.ts'
 import type { ServiceDefinition } from './service.ts'
 
-/** The commands that images run by default. */
 const DEFAULT_COMMAND =
   /^(\S*entrypoint\.sh ?)?(|start|start-kafka\.sh|\/etc\/\w+\/docker\/run|\S*\/run\.sh)$/
 const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=["']?([^\s"']{0,200})/g

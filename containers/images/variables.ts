@@ -55,7 +55,6 @@ export function ignoreJvmVariables(draft: Draft): void {
   draft.ignore(draft.variablesLike(JVM_VARIABLE), 'there is no JVM')
 }
 
-/** The items of a comma-separated list. */
 export function splitList(text: string | undefined, separator: RegExp | string = ','): string[] {
   return (text ?? '')
     .split(separator)

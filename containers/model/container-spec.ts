@@ -20,7 +20,6 @@ export interface ContainerLaunch {
 /** One container, whether a Compose file, a request to the Docker API or a KafkaContainer defines it. */
 export interface ContainerSpec {
   readonly name: string
-  /** The `container_name` of a Compose service. */
   readonly containerName?: string | undefined
   /** For a service that is built, the image that its Dockerfile starts from. */
   readonly image: string | null

@@ -1,4 +1,3 @@
-// Parses a script of GNU's sed.
 import { reject } from './library-utilities.ts'
 import { PosixRegex } from './posix-regex.ts'
 import { formatAll } from './printf.ts'

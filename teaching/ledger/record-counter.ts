@@ -60,7 +60,6 @@ export class RecordCounter {
   readonly incidents: IncidentLog = new IncidentLog()
   readonly ledger: RecordLedger
   readonly logs: LeaderLogs
-  /** Whether any group has processed a record. */
   hasProcessed = false
   readonly #source: RecordSource
   readonly #listener: RecordListener | undefined

@@ -44,7 +44,6 @@ export interface Response {
 
 export type TransferProblem = 'refused' | 'timeout' | 'certificate' | 'tls' | 'closed'
 
-/** A request that got no response. */
 export interface NoResponse {
   readonly problem: TransferProblem
   readonly message: string

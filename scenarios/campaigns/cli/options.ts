@@ -90,7 +90,6 @@ export const DETAILS: readonly Option[] = [
   new Option('--runner <module>', 'module that runs the seeds, for tests').hideHelp(),
 ]
 
-/** Returns the flags of the selected modes. */
 export function selectedModes(options: SimOptions): readonly string[] {
   return MODES.filter((mode) => mode.attributeName() in options).map((mode) => `--${mode.name()}`)
 }

@@ -8,7 +8,6 @@ import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import type { FiredFault, RunResult } from '../../simulator/run/run-result.ts'
 import { sequenceDiagram, type TimedEvent } from '../../simulator/replay/sequence-diagram.ts'
 
-/** The event kinds that the timeline shows. */
 const TIMELINE_KINDS =
   /^(node\.|fault\.|disk\.|partition\.(leader-changed|isr-|offline)|quorum\.(elected|resigned|truncated|failed)|controller\.(activated|resigned|broker-fenced)|replica\.truncated|coordinator\.(loaded|unloaded|load-failed)|group\.state|broker\.fenced|log\.(flush-failed|storage-error|tail-cut)|run\.phase)/
 /** A follower's leader change only repeats the leader's. */

@@ -22,7 +22,6 @@ export interface CrashSweepOptions {
   readonly untilMs: number
   /** The topic whose log must be a prefix of the acknowledged records. */
   readonly topic: string
-  /** Watches each run of the sweep. */
   readonly observer?: RunObserver
 }
 

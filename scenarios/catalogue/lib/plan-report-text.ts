@@ -99,7 +99,6 @@ function planReportJson(report: PlanReport): string {
   return JSON.stringify({ ...rest, historyEntries: history.length, checks }, withInvariantCodes)
 }
 
-/** The complete timeline as a Markdown table. */
 function timelineMarkdown(report: PlanReport): string {
   const rows = report.timeline.map(
     ({ atMs, text, state }) =>

@@ -86,7 +86,6 @@ export interface NegativeControl {
   readonly mustShow?: readonly ScenarioExpectation[]
 }
 
-/** A scenario in the list. */
 export interface Listing {
   readonly name: string
   readonly section: CatalogueSection

@@ -3,7 +3,6 @@ import { describeFaultEnd, describeFired } from '../../simulator/run/describe-fi
 import type { FiredFault } from '../../simulator/run/run-result.ts'
 import { chaosBeginMs, entriesOf, type Evidence } from './evidence.ts'
 
-/** The state of the partition that the timeline follows. */
 export interface TimelinePartition {
   readonly leader: number
   readonly epoch: number

@@ -12,7 +12,6 @@ export interface LinkProxyOptions {
   readonly host: string
   /** The proxy's port, which the node advertises. */
   readonly proxyPort: number
-  /** Maps a client ID to its host. */
   readonly hostOf: (clientId: string) => string
 }
 

@@ -34,7 +34,6 @@ export interface ProcessRunOptions {
   readonly probes: readonly EventProbe[]
   /** `atMs` is the run's time, as in the history. */
   readonly onEvent?: (event: NodeEvent, atMs: number) => void
-  /** Creates the clients of `kafkajs` plans. */
   readonly createKafkajs?: CreateActorsContext['createKafkajs']
   /** Reports progress. */
   readonly onPhase?: (phase: 'warm-up' | 'chaos' | 'heal' | 'final-reads' | 'checks') => void

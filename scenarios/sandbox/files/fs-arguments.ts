@@ -1,4 +1,3 @@
-// Parses the overloaded arguments of `node:fs`.
 import { constants } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { types } from 'node:util'

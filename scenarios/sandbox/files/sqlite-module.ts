@@ -1,4 +1,3 @@
-// Builds `node:sqlite` for one process.
 import type { DatabaseSync as Native, DatabaseSyncOptions, StatementSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 import type { Runtime } from '../runtime.ts'

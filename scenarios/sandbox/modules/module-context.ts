@@ -20,7 +20,6 @@ export interface LoadedModules {
   readonly mainModule: object | undefined
 }
 
-/** The modules of one process. */
 export interface ModuleLoader {
   readonly host: ModuleHost
   readonly entry: ModuleFile

@@ -21,7 +21,6 @@ export interface ImportEntry {
   readonly offset: number
 }
 
-/** The imports and exports of an ES module. */
 export interface ModuleInterface {
   readonly requests: ModuleRequest[]
   /** The imports that the code uses, in the order in which it takes their getters. */

@@ -17,7 +17,6 @@ export function systemError(syscall: string, code: string, target?: AddressInfo)
   })
 }
 
-/** The system error code of an error from the network port. */
 export function systemCodeOf(error: Error | null, fallback: string): string {
   const code = socketCodeOf(error) ?? /\bE[A-Z]+\b/.exec(error?.message ?? '')?.[0] ?? fallback
   return SYSTEM_ERRORS.has(code) ? code : fallback

@@ -1,4 +1,3 @@
-// The `process` object of a service.
 import { EventEmitter } from 'node:events'
 import type * as Fs from 'node:fs'
 import { isBuiltin } from 'node:module'

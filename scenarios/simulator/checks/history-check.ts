@@ -3,7 +3,6 @@ import type { Invariant } from '../invariants.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { FaultBudget } from '../plan/fault-budget.ts'
 
-/** The input of the history checks. */
 export interface HistoryEvidence {
   readonly plan: Plan
   readonly entries: readonly HistoryEntry[]

@@ -10,14 +10,12 @@ import { validatePlan } from './validate-plan.ts'
 const FORMAT = 'kafkette-schedule'
 const VERSION = 1
 
-/** The expected result of running a schedule. */
 export interface ScheduleExpectation {
   readonly verdict: string
   /** The violated invariant, or null. The file has its code. */
   readonly invariant: string | null
 }
 
-/** The contents of a schedule file. */
 export interface ScheduleFile {
   readonly plan: Plan
   readonly expect: ScheduleExpectation

@@ -1,4 +1,3 @@
-/** The dead letter topic. */
 export const DEAD_LETTERS = 'dead-letters'
 
 const EVERY = 100

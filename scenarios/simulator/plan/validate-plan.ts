@@ -24,7 +24,6 @@ const OFFSETS_TOPIC = '__consumer_offsets'
 /** Saved schedules may have any target for these. */
 const IGNORE_TARGET = new Set(['power-cut-all', 'elect-preferred'])
 
-/** The names that a plan defines. */
 interface Names {
   readonly nodes: readonly string[]
   readonly clients: readonly string[]

@@ -26,7 +26,6 @@ export interface PlanRunOptions {
   /** Receives the events of all nodes. */
   readonly onEvent?: (event: NodeEvent) => void
   readonly observer?: RunObserver
-  /** Creates the actors of `kafkajs` plans. */
   readonly createKafkajs?: SimRunOptions['createKafkajs']
 }
 

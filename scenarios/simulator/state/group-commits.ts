@@ -7,7 +7,6 @@ import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 interface Commits {
   /** How many commits with this offset may have taken effect. */
   readonly possible: Map<number, number>
-  /** The offsets of rejected commits. */
   readonly rejected: Set<number>
 }
 

@@ -4,7 +4,6 @@ import type { HistoryEntry } from '../history/history.ts'
 import type { Invariant } from '../invariants.ts'
 import type { FaultBudget } from '../plan/fault-budget.ts'
 
-/** The cluster as the state checks see it. */
 export interface CheckedCluster {
   nowMs(): number
   /** Views of the nodes that are up (paused ones too), by node id. */

@@ -4,7 +4,6 @@ import type { Sampler } from './sampler.ts'
 import { aBroker, aClient, anyNode, type FaultScope } from './fault-target.ts'
 import { MAIN_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
 
-/** The target and parameters of a generated fault. */
 type GeneratedFault<K extends FaultKind> = { readonly target: string } & WithParams<K>
 
 const node = (sampler: Sampler, scope: FaultScope) => ({ target: anyNode(sampler, scope) })

@@ -4,7 +4,6 @@ import type { ClusterPlan, TopicPlan } from '../plan/plan.ts'
 import type { WorkloadPlan } from '../plan/workload-plan.ts'
 import type { Sampler } from './sampler.ts'
 
-/** The possible targets of a plan's faults. */
 export interface FaultScope {
   readonly cluster: ClusterPlan
   readonly topics: readonly TopicPlan[]

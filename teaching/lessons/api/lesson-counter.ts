@@ -11,7 +11,6 @@ const RECORD_LIMIT = 5000
 /** How long a broker gets to append a record that it has read from the network. */
 const APPEND_MS = 100
 
-/** The cluster of a lesson. */
 interface CountedCluster {
   /** In the time base of the frames. */
   nowMs(): number

@@ -12,7 +12,6 @@ export interface DemoOptions {
   readonly http: HttpOptions
   /** The page that gives each visitor a private cluster. */
   readonly playgroundHtml: string
-  /** The lesson to start with. */
   readonly lesson?: string
   /** A teacher's lessons, which are listed first. */
   readonly lessons?: readonly Lesson[]

@@ -1,4 +1,3 @@
-// Loads a teacher's files in Node.
 import { realpathSync } from 'node:fs'
 import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -48,7 +48,6 @@ export function ownErrorOf(node: MapNode): string | undefined {
   return node.errors.findLast(({ topic }) => topic === null)?.error
 }
 
-/** The lines on an edge. */
 export function edgeLabel(edge: Edge): readonly Status[] {
   const { rate, lag, records, uncommitted } = edge
   const lines: Status[] = []

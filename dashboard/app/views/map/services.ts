@@ -186,7 +186,6 @@ export function connectorService(connector: MappedConnector): MapService {
   }
 }
 
-/** The topic of a `topic-partition`. */
 export function topicOf(partition: string): string {
   return partition.slice(0, partition.lastIndexOf('-'))
 }

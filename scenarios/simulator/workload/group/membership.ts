@@ -42,7 +42,6 @@ export class Membership {
   #isSettled = false
   /** The identity with which the member received its last assignment. */
   #lastIdentity: CommitIdentity | null = null
-  /** The partitions of the last assignment. */
   #lastAssignment: readonly number[] = []
   #probes = 0
 

@@ -8,7 +8,6 @@ interface SettingRowsProps {
   readonly onChange: (name: string, value: string) => void
 }
 
-/** One row for each setting, with a button for each value. */
 export function SettingRows({ owner, settings, onChange }: SettingRowsProps): JSX.Element {
   return (
     <div class="setting-rows">
