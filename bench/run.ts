@@ -26,7 +26,7 @@ const SCRIPTS = {
   recovery: 'Recovery of a large log after SIGKILL',
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
-  connectors: 'Change data capture against the Java originals, and sinks against bare driver loops',
+  connectors: 'CDC against Debezium and MongoDB Kafka Connector, and sinks against bare drivers',
   check: 'Time of kafkette connect check on 100 files',
   mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
   streams: 'Throughput, startup and heap of Kafka Streams applications, against Java',

@@ -107,11 +107,11 @@ function areLinked(a: NodeBox, b: NodeBox, { kind, nodes }: Layout): boolean {
 export function handlesOf(links: readonly PictureLink[], layout: Layout): readonly Handle[] {
   const cells = layout.nodes.flatMap(({ rows }) => rows.map(({ rect }) => rect))
   const boxes = [...clientsOf(layout), ...layout.nodes.filter(({ rows }) => rows.length === 0)]
-  const obstacles = [...cells, ...boxes.map(({ rect }) => rect)]
+  const occupied = [...cells, ...boxes.map(({ rect }) => rect)]
   const handles: Handle[] = []
   const isFree = (point: Point): boolean =>
     handles.every((other) => distance(point, other) >= HANDLE * 1.1) &&
-    obstacles.every((rect) => distance(point, nearestIn(rect, point)) >= HANDLE / 2)
+    occupied.every((rect) => distance(point, nearestIn(rect, point)) >= HANDLE / 2)
 
   for (const link of links.toReversed()) {
     const { kind, from, to, path } = link

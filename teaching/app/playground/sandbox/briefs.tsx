@@ -29,7 +29,7 @@ export function ChallengeBrief({ challenge, isHintPrimary }: ChallengeBriefProps
   return (
     <>
       <p class={verdict === 'open' && hint === undefined ? undefined : 'wide-only'}>{goal}</p>
-      <div class="standing">
+      <div class="brief-row">
         <p role="status" class="verdict">
           <Badge tone={tone}>{text}</Badge> {evidence}
         </p>

@@ -95,7 +95,7 @@ function Brief({ playground, state, next }: PanelProps): JSX.Element {
 
   return (
     <div class="brief" role="group" aria-label="Description" tabIndex={0}>
-      <div class="standing">
+      <div class="brief-row">
         <h2 id="sandbox-title">{challenge?.title ?? scenario?.name ?? 'Sandbox'}</h2>
         {isFreePlay && next !== null && <PictureHint />}
       </div>
