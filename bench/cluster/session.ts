@@ -8,12 +8,11 @@ import {
   type Distribution,
 } from '../../fixture/launch/index.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
-import { settings as checkSettingNames } from '../../fixture/internal.ts'
+import { generateCertificates, settings as checkSettingNames } from '../../fixture/internal.ts'
 import type { BenchBaseline, ReportPlan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, BenchRun } from '../report/report.ts'
 import { BenchCluster } from './target.ts'
-import { createTlsConfigs } from './tls-configs.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
 
@@ -174,4 +173,19 @@ export async function alternate<Side extends { readonly name: string }>(
     }
   }
   return bySide
+}
+
+/** The `ssl.*` configs of brokers and their clients, with a new certificate authority. */
+async function createTlsConfigs(): Promise<Record<'broker' | 'client', Properties>> {
+  const { ca, broker } = await generateCertificates([], [])
+  const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca }
+  return {
+    broker: {
+      ...trust,
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': broker.key,
+      'ssl.keystore.certificate.chain': broker.cert,
+    },
+    client: { ...trust, 'security.protocol': 'SSL' },
+  }
 }

@@ -1,13 +1,16 @@
-import type { Admin, ConsumerGroupDescription } from '../../src/client/index.ts'
-import { table } from '../columns.ts'
+import type {
+  ConsumerMemberDescription,
+  Admin,
+  ConsumerGroupDescription,
+} from '../../src/client/index.ts'
+import { table, type TextColumn } from '../columns.ts'
 import { selectedGroupIds } from '../groups/find-groups.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
-import { groupColumn, printTable } from '../groups/group-output.ts'
+import { assignmentText, groupColumn, printTable } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
-import { memberTable } from './member-table.ts'
 import { offsetRows, offsetTable } from './offset-table.ts'
 
 const REBALANCING = new Set([
@@ -76,4 +79,42 @@ function stateTable(group: ConsumerGroupDescription, isVerbose: boolean): readon
     { title: '#MEMBERS', cell: () => members.length },
   ]
   return table([group], shown)
+}
+
+function memberTable(
+  { groupId, members, assignmentEpoch }: ConsumerGroupDescription,
+  isVerbose: boolean,
+): readonly string[] {
+  const has = (isUpgraded: boolean): boolean =>
+    members.some((member) => member.isUpgraded === isUpgraded)
+  // A group has members of both protocols only during a migration.
+  const isMigrating = has(true) && has(false)
+  const hasStatic = members.some(({ groupInstanceId }) => (groupInstanceId ?? '') !== '')
+
+  const details: readonly (TextColumn<ConsumerMemberDescription> | false)[] = [
+    { title: 'CURRENT-EPOCH', minWidth: 15, cell: ({ epoch }) => epoch },
+    { title: 'CURRENT-ASSIGNMENT', minWidth: 20, cell: (row) => assignmentText(row.partitions) },
+    { title: 'TARGET-EPOCH', minWidth: 15, cell: () => assignmentEpoch },
+    {
+      title: 'TARGET-ASSIGNMENT',
+      minWidth: 20,
+      cell: (row) => assignmentText(row.targetPartitions ?? []),
+    },
+    isMigrating && { title: 'UPGRADED', cell: ({ isUpgraded }) => `${isUpgraded}` },
+  ]
+  const lines = table(members, [
+    groupColumn(groupId),
+    { title: 'CONSUMER-ID', minWidth: 15, cell: ({ memberId }) => memberId },
+    hasStatic && {
+      title: 'GROUP-INSTANCE-ID',
+      minWidth: 17,
+      cell: (row) => row.groupInstanceId ?? '',
+    },
+    { title: 'HOST', minWidth: 15, cell: ({ clientHost }) => clientHost },
+    { title: 'CLIENT-ID', minWidth: 15, cell: ({ clientId }) => clientId },
+    { title: '#PARTITIONS', minWidth: 15, cell: ({ partitions }) => partitions.length },
+    ...(isVerbose ? details : []),
+  ])
+  // Kafka's tool prints a trailing space when it omits the verbose columns.
+  return isVerbose ? lines : lines.map((line) => `${line} `)
 }

@@ -1,4 +1,10 @@
-import { clusterOptions, CONTAINER_PORT, HOST, startWithOptions } from '../../fixture/internal.ts'
+import {
+  clusterOptions,
+  CONTAINER_PORT,
+  HOST,
+  RELEASE_SETTING,
+  startWithOptions,
+} from '../../fixture/internal.ts'
 import type { Cluster, ControlServer, StartClusterOptions } from '../../fixture/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { printWarning } from '../print-problem.ts'
@@ -7,7 +13,7 @@ import { loggingFromVariables } from '../server/kafka-variables.ts'
 import { ALL_INTERFACES, httpAccess } from './cluster-options.ts'
 import { readConfigFile, readPolicyFile } from './config-file.ts'
 import { withoutUnusableSettings } from './embedded-settings.ts'
-import { withImageRelease } from './image-flag.ts'
+import { settingsFromVariables } from '../../containers/images/variables.ts'
 import { startOptions, type StartFlags } from './start-options.ts'
 import { readStartVariables } from './start-variables.ts'
 
@@ -169,4 +175,28 @@ function containerServers(options: StartClusterOptions, { brokers }: Cluster): s
   const { containerHost, containerPort = CONTAINER_PORT } = options
   if (containerHost === undefined) return null
   return brokers.map((_, index) => `${containerHost}:${containerPort + index}`).join(',')
+}
+
+/** Applies `--image`, unless the options or a variable select a release, and prints the result. */
+async function withImageRelease(
+  options: StartClusterOptions,
+  image: string | undefined,
+): Promise<StartClusterOptions> {
+  if (image === undefined) return options
+
+  const variable = settingsFromVariables(process.env).find(({ name }) => name === RELEASE_SETTING)
+  const selected = options.protocol ?? options.properties?.[RELEASE_SETTING] ?? variable?.value
+  if (selected !== undefined) {
+    process.stderr.write(`the release ${JSON.stringify(selected)} overrides the tag of ${image}\n`)
+    return { ...options, protocol: typeof selected === 'object' ? selected : String(selected) }
+  }
+
+  const { describeRelease, releaseOfImage } =
+    await import('../../containers/images/image-release.ts')
+  const release = releaseOfImage(image)
+  const { level, text } = describeRelease(release)
+  if (level === 'warning') printWarning(text)
+  else process.stderr.write(`${text}\n`)
+
+  return { ...options, protocol: release.name }
 }

@@ -1,4 +1,3 @@
-import { replayedMessages } from './replayed-messages.ts'
 import type { FeedItem } from '../model/feed-item.ts'
 import { applyPatch, diffFrames, EMPTY_FRAME } from '../model/frame-patch.ts'
 import type { Frame } from '../model/frame.ts'
@@ -8,7 +7,7 @@ import {
   type Recording,
   type RecordingStep,
 } from '../model/recording.ts'
-import type { MessageDetail } from '../../failures/history/traffic.ts'
+import type { MessageDetail, MessageState } from '../../failures/history/traffic.ts'
 import { RunFeed } from './run-feed.ts'
 import { shiftRecording } from './shift-recording.ts'
 
@@ -26,6 +25,9 @@ export interface RecordingLimits {
 }
 
 const LIMITS: RecordingLimits = { steps: 1000, patchBytes: 8 * 1024 * 1024, feedItems: 5000 }
+
+/** The number of messages with records, and of other messages, that a replay keeps per step. */
+const [MAX_ORDINARY, MAX_NOTABLE] = [6, 6]
 
 /**
  * Collects the frames and the feed of one run. At a limit it drops about half of the steps or feed
@@ -160,4 +162,40 @@ function rankOf({ kind, level }: FeedItem): number {
 
 function sizeOf(part: object): number {
   return Buffer.byteLength(JSON.stringify(part))
+}
+
+/** Selects the messages for a step of a replay: the last few that have ended since the previous one. */
+function replayedMessages(
+  messages: readonly MessageState[],
+  previous: readonly MessageState[],
+): readonly MessageState[] {
+  const ended = new Set(previous.filter(hasEnded).map(({ id }) => id))
+  const news = messages.filter(
+    ({ id, kind, status }) => kind !== 'routine' && status !== 'in-flight' && !ended.has(id),
+  )
+  const ordinary = news.filter((message) => !isNotable(message))
+  // The path of a record is easier to follow from its beginning.
+  const start = ordinary.findLastIndex(
+    ({ api, isResponse }, i) =>
+      api === 'Produce' && !isResponse && i <= ordinary.length - MAX_ORDINARY,
+  )
+  const notable = news
+    .filter(isNotable)
+    .sort((a, b) => Number(b.kind === 'coordinate') - Number(a.kind === 'coordinate'))
+  const kept = new Set([
+    ...(start < 0 ? ordinary.slice(-MAX_ORDINARY) : ordinary.slice(start, start + MAX_ORDINARY)),
+    ...notable.slice(-MAX_NOTABLE),
+  ])
+  return news.filter((message) => kept.has(message))
+}
+
+function hasEnded({ status }: MessageState): boolean {
+  return status === 'arrived' || status === 'lost'
+}
+
+function isNotable({ kind, status, error, isResponse, partitions }: MessageState): boolean {
+  // Without records or an error, a response to a follower reports a diverging log.
+  const isDiverging =
+    kind === 'replicate' && isResponse && partitions.some(({ count }) => count === 0)
+  return kind === 'coordinate' || status !== 'arrived' || error !== undefined || isDiverging
 }

@@ -2,13 +2,23 @@ import { diffFrames, EMPTY_FRAME } from '../../dashboard/model/index.ts'
 import type { Action, Catalogue, PlaygroundApi, Setup, Update } from '../model/playground.ts'
 import type { MessageDetail } from '../../failures/history/traffic.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { activityFactory, listActivities, type PlaygroundOptions } from './activities.ts'
+import type { Lesson } from '../lessons/index.ts'
+import type { Activity } from './activity.ts'
 import { assertLinkable, decodeLink, encodeLink, MAX_TIME_US, type RunSpec } from './link.ts'
 import { RunPlayer } from './player.ts'
 import type { Snapshot } from './timeline.ts'
 
 const DIVERGED =
   'This run may differ from the original, because its trace does not match the link. The link probably comes from another version of this page.'
+
+interface PlaygroundOptions {
+  /** A teacher's lessons, which are listed first. */
+  readonly lessons?: readonly Lesson[]
+}
+
+const loadLessons = () => import('./lessons/lesson-activity.ts')
+const loadScenarios = () => import('./scenarios/scenario-activity.ts')
+const loadChallenges = () => import('./challenges/challenge-activity.ts')
 
 /** Serves the page's calls, one at a time. It runs in a Web Worker, and equally in Node. */
 export class Playground implements PlaygroundApi {
@@ -125,4 +135,39 @@ function toUs(ms: number): number {
     throw new ConfigError(`Expected a time from 0 to ${MAX_TIME_US / 1000} ms, found ${ms}`)
   }
   return Math.round(ms * 1000)
+}
+
+async function listActivities(options: PlaygroundOptions): Promise<Catalogue> {
+  return {
+    lessons: (await loadLessons()).listPageLessons(options.lessons),
+    challenges: (await loadChallenges()).listChallenges(),
+    scenarios: (await loadScenarios()).listScenarios(),
+  }
+}
+
+/**
+ * Returns a function that creates the activity anew, each time that its run is repeated. Throws
+ * `ConfigError` for an unknown name or setting.
+ */
+async function activityFactory(
+  setup: Setup,
+  seed: number,
+  options: PlaygroundOptions,
+): Promise<() => Activity> {
+  switch (setup.kind) {
+    case 'welcome': {
+      const { WelcomeActivity } = await import('./lessons/welcome-activity.ts')
+      return () => new WelcomeActivity(seed, options.lessons)
+    }
+    case 'sandbox': {
+      const { SandboxActivity } = await import('./sandbox/sandbox-activity.ts')
+      return () => new SandboxActivity(seed)
+    }
+    case 'challenge':
+      return (await loadChallenges()).challengeFactory(setup.name, seed)
+    case 'lesson':
+      return (await loadLessons()).lessonFactory(setup, seed, options.lessons)
+    case 'scenario':
+      return (await loadScenarios()).scenarioFactory(setup.name, seed)
+  }
 }

@@ -4,7 +4,6 @@ import type { MessageDetail, MessageState } from '../../../failures/history/traf
 import { Badge } from '../components/badge.tsx'
 import { useDashboard } from '../state/context.ts'
 import { nameOf } from '../views/flow/message-text.ts'
-import { outline } from './outline.ts'
 
 export interface MessageInspectorProps {
   /** Null if the message is not kept. */
@@ -52,4 +51,28 @@ function Route({ message }: { readonly message: MessageState }): JSX.Element {
       {error !== undefined && <Badge tone="bad">{error}</Badge>}
     </p>
   )
+}
+
+/** Formats JSON like YAML, which needs fewer lines and columns in the narrow inspector. */
+function outline(json: string): string {
+  return linesOf(JSON.parse(json)).join('\n')
+}
+
+function linesOf(value: unknown): readonly string[] {
+  if (isInline(value)) return [JSON.stringify(value)]
+  if (Array.isArray(value)) {
+    return value.flatMap((item) => linesOf(item).map((line, i) => (i === 0 ? '- ' : '  ') + line))
+  }
+  return Object.entries(value as object).flatMap(([key, item]) => {
+    // The names of record headers can be any text.
+    const name = /^[\w.-]+$/.test(key) ? key : JSON.stringify(key)
+    if (isInline(item)) return `${name}: ${JSON.stringify(item)}`
+    const indent = Array.isArray(item) ? '' : '  '
+    return [`${name}:`, ...linesOf(item).map((line) => indent + line)]
+  })
+}
+
+function isInline(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return true
+  return Array.isArray(value) ? value.every(isInline) : Object.keys(value).length === 0
 }

@@ -1,13 +1,14 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useMemo, useRef, useState } from 'preact/hooks'
 import { Badge } from '../components/badge.tsx'
 import { Icon } from '../components/icon.tsx'
-import { formatNumber } from '../format.ts'
-import { useDashboard } from '../state/context.ts'
+import { formatCount, formatNumber } from '../format.ts'
+import { useDashboard, useTimeFormat } from '../state/context.ts'
 import { withStorage } from '../state/storage.ts'
 import { hasCluster } from '../views/view-list.ts'
-import { FaultPanel } from './fault-panel.tsx'
-import { FeedPanel } from './feed-panel.tsx'
+import { ActionButton } from '../components/action-button.tsx'
+import { usePage } from '../components/pager.tsx'
+import { FaultForms } from './fault-forms.tsx'
 import { TrafficPanel } from './traffic-panel.tsx'
 
 const TITLE = 'Faults and events'
@@ -58,5 +59,62 @@ export function Drawer(): JSX.Element {
       {hasCluster(dashboard) && <FaultPanel />}
       <FeedPanel />
     </aside>
+  )
+}
+
+function FaultPanel(): JSX.Element {
+  const { frame, page } = useDashboard()
+  const title = useRef<HTMLHeadingElement>(null)
+  const { items, pager } = usePage(frame.faults, 8, 'faults')
+  return (
+    <section class="faults" aria-labelledby="faults-title">
+      <h2 id="faults-title" tabIndex={-1} ref={title}>
+        Active faults
+      </h2>
+      {items.length === 0 && <p class="empty">None.</p>}
+      <ul>
+        {items.map(({ id, text, hits, undo }) => (
+          <li key={id}>
+            <span>
+              {text}
+              {hits !== null && <span class="muted"> · {formatCount(hits, 'hit')}</span>}
+            </span>
+            {undo !== null && page.features !== null && (
+              <ActionButton
+                verb="Undo"
+                target={text}
+                call={{ method: undo.method, path: `control${undo.path}` }}
+                // The button is about to disappear, and would take the focus with it.
+                onSend={() => title.current?.focus()}
+              />
+            )}
+          </li>
+        ))}
+      </ul>
+      {pager}
+      {page.features !== null && <FaultForms features={page.features} />}
+    </section>
+  )
+}
+
+function FeedPanel(): JSX.Element {
+  const { feed } = useDashboard()
+  const formatTime = useTimeFormat()
+  return useMemo(
+    () => (
+      <section class="feed" aria-labelledby="feed-title">
+        <h2 id="feed-title">Events</h2>
+        {feed.length === 0 && <p class="empty">Nothing has happened yet.</p>}
+        <ol tabIndex={0} aria-label="Events, newest first">
+          {feed.toReversed().map(({ id, atMs, level, text }) => (
+            <li key={id} class={`level-${level}`}>
+              <span class="time">{formatTime(atMs)}</span>
+              <span>{text}</span>
+            </li>
+          ))}
+        </ol>
+      </section>
+    ),
+    [feed, formatTime],
   )
 }

@@ -1,11 +1,19 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { LessonProgress } from '../../model/lesson-state.ts'
-import { findUntaughtTerms, newTerms, stepOf } from '../../model/taught.ts'
-import { Badge, linkTo, Problem, useAction, useDashboard } from '../../../dashboard/app/index.ts'
+import { findUntaughtTerms, newTerms, stepOf, taughtTerms } from '../../model/taught.ts'
+import {
+  Badge,
+  Dialog,
+  linkTo,
+  Menu,
+  Problem,
+  useAction,
+  useDashboard,
+} from '../../../dashboard/app/index.ts'
 import { ClientCode } from './client-code.tsx'
 import { LessonButton } from './lesson-button.tsx'
-import { LessonMenu } from './lesson-menu.tsx'
+import { TermList } from './term-list.tsx'
 import { Question, Result } from './lesson-round.tsx'
 import {
   changedSettings,
@@ -45,6 +53,12 @@ interface LessonPanelProps<Progress = LessonProgress> {
   readonly keepsView?: boolean
   /** Further buttons, shown once the round's action has ended. */
   readonly children?: ComponentChildren
+}
+
+interface LessonMenuProps {
+  readonly progress: LessonProgress
+  readonly onRestart: () => unknown
+  readonly onSettings: () => void
 }
 
 /** Shows the first screen while `progress` is null. Must be inside a `Shell`. */
@@ -211,4 +225,25 @@ function openView({ round, phase }: LessonProgress): void {
   const [name, id] = phase === 'observed' ? resultView : view
   const hash = linkTo(name, id)
   if (location.hash !== hash) location.replace(hash)
+}
+
+function LessonMenu({ progress, onRestart, onSettings }: LessonMenuProps): JSX.Element {
+  const [showsGlossary, setShowsGlossary] = useState(false)
+
+  return (
+    <>
+      <Menu label="Lesson options" icon="down" isIconOnly>
+        {progress.settings.length > 0 && <button onClick={onSettings}>Settings</button>}
+        <button onClick={() => setShowsGlossary(true)}>Glossary</button>
+        <button onClick={onRestart}>Restart the lesson</button>
+      </Menu>
+      {showsGlossary && (
+        <Dialog title="Glossary" onClose={() => setShowsGlossary(false)}>
+          <TermList
+            terms={taughtTerms(stepOf(progress)).toSorted((a, b) => a.name.localeCompare(b.name))}
+          />
+        </Dialog>
+      )}
+    </>
+  )
 }

@@ -10,9 +10,11 @@ import {
 import {
   ControlsContext,
   Dialog,
+  Form,
   formatCount,
   Menu,
   messageOf,
+  SelectField,
   SettingRows,
   StateBadge,
   TargetControls,
@@ -20,9 +22,10 @@ import {
   type PictureTarget,
 } from '../../../../dashboard/app/index.ts'
 import { AddDialog, ADDITIONS, type Addition } from './add-dialog.tsx'
-import { FAULT_TITLE, FaultDialog } from './fault-dialog.tsx'
 import { ActButton, SandboxContext, useSandbox } from './sandbox-context.tsx'
 import { listSettings } from './settings.ts'
+
+const FAULT_TITLE = 'Inject a fault'
 
 /** The actions that do not belong to a node or client in the picture. */
 export function ClusterTools(): JSX.Element {
@@ -163,6 +166,45 @@ function MachinesDialog({ onClose }: { readonly onClose: () => void }): JSX.Elem
           </li>
         ))}
       </ul>
+    </Dialog>
+  )
+}
+
+function FaultDialog({ onClose }: { readonly onClose: () => void }): JSX.Element {
+  const { state, act } = useSandbox()
+  const { faults, nodes, clients, topics } = state
+  const [name, setName] = useState(faults[0]?.name ?? '')
+
+  const { effect, targets = 'cluster' } = faults.find((each) => each.name === name) ?? {}
+  const choices = { node: nodes, client: clients, machine: [...nodes, ...clients], topic: topics }
+  const inject = (target: string): Promise<void> =>
+    act({ kind: 'inject', name, target }).then(onClose)
+
+  return (
+    <Dialog title={FAULT_TITLE} onClose={onClose}>
+      <Form
+        label={FAULT_TITLE}
+        onSubmit={(values) => inject(targets === 'cluster' ? 'all' : values('target'))}
+      >
+        <SelectField
+          label="Fault"
+          name="name"
+          choices={faults.map((each) => each.name)}
+          onChange={setName}
+        />
+        {targets !== 'cluster' && (
+          <SelectField
+            key={targets}
+            label="Target"
+            name="target"
+            choices={choices[targets].map((each) => each.name)}
+          />
+        )}
+        <p class="muted">{effect} To end a fault, choose Repair everything.</p>
+        <div class="buttons">
+          <button class="primary">Inject</button>
+        </div>
+      </Form>
     </Dialog>
   )
 }
