@@ -197,3 +197,7 @@ export interface FaultState {
   /** The control API request that ends the fault; null if the page cannot end it. */
   readonly undo: { readonly method: 'POST' | 'DELETE'; readonly path: string } | null
 }
+
+export function topicOf(partitionId: string): string {
+  return partitionId.slice(0, partitionId.lastIndexOf('-'))
+}

@@ -1,13 +1,14 @@
 import { isTaught, type Taught } from '../../../model/concepts.ts'
-import type {
-  Frame,
-  GroupState,
-  MemberState,
-  ProcessState,
-  WorkerState,
+import {
+  topicOf,
+  type Frame,
+  type GroupState,
+  type MemberState,
+  type ProcessState,
+  type WorkerState,
 } from '../../../model/frame.ts'
 import type { ClientRecords, ClientState } from '../../../../failures/history/traffic.ts'
-import { topicOf, topicsOf, type PictureSubject } from './subject.ts'
+import { topicsOf, type PictureSubject } from './subject.ts'
 
 /** A worker names the producer of a source task with this and the task's ID. */
 const TASK_PRODUCER = 'connector-producer-'

@@ -1,4 +1,4 @@
-import type { Frame, GroupState, FramePartition } from '../../../model/frame.ts'
+import { topicOf, type Frame, type GroupState, type FramePartition } from '../../../model/frame.ts'
 import { isUserTopicOf } from '../partition-totals.ts'
 
 /** The topic, partition, group or quorum that is shown. `all` means all non-internal topics. */
@@ -55,8 +55,4 @@ export function topicsOf(group: GroupState, { clients, workers }: Frame): Readon
   const isMember = (id: string): boolean =>
     members.some(({ client }) => client === id) && !workers.some(({ client }) => client === id)
   return new Set(clients.flatMap(({ id, consumes }) => (isMember(id) ? consumes : [])))
-}
-
-export function topicOf(partitionId: string): string {
-  return partitionId.slice(0, partitionId.lastIndexOf('-'))
 }

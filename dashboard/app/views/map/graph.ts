@@ -2,11 +2,12 @@ import type { ClientError } from '../../../../failures/history/traffic-counts.ts
 import type { ApplicationMap, ApplicationFlow } from '../../../model/application.ts'
 import {
   hasRecords,
+  topicOf,
   type Frame,
   type GroupState,
   type FramePartition,
 } from '../../../model/frame.ts'
-import { connectorService, ServiceIndex, topicOf, type MapService } from './services.ts'
+import { connectorService, ServiceIndex, type MapService } from './services.ts'
 import { countUncommitted, isCommitOverdue } from './uncommitted.ts'
 
 /** A connection is idle after this long without a record. An error is shown at least this long. */

@@ -5,7 +5,7 @@ import type {
   ApplicationFlow,
   MappedConnector,
 } from '../../../model/application.ts'
-import type { GroupState } from '../../../model/frame.ts'
+import { topicOf, type GroupState } from '../../../model/frame.ts'
 
 /** Unrelated applications share these client IDs. `test` is that of `k.clientConfig`. */
 const DEFAULT_CLIENT_ID =
@@ -184,10 +184,6 @@ export function connectorService(connector: MappedConnector): MapService {
     groups: group === null ? [] : [group],
     connector,
   }
-}
-
-export function topicOf(partition: string): string {
-  return partition.slice(0, partition.lastIndexOf('-'))
 }
 
 /** The current members, with their assigned topics. Their membership has no end yet. */
