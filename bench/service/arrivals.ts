@@ -1,6 +1,5 @@
 // Records when each input has all of its outputs. It uses only the Kafka protocol and the sinks, so
-// it also works on an existing cluster. The chaos runner's comparison decides which records were
-// lost.
+// it also works on an existing cluster. The chaos runner's comparison decides what was lost.
 import { OWN_CLIENT_ID, withOwnApis } from '../../fixture/internal.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { headerTexts } from '../../failures/history/records/record-text.ts'

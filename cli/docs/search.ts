@@ -14,8 +14,7 @@ const EXCERPT_LENGTH = 100
 
 /**
  * Returns `page#section: excerpt` for each section with a line that has all the words, best first.
- * If there is none, as for a pasted message with its own names, it returns the lines with most
- * words.
+ * If there is none, as for a pasted error message, it returns the lines with most words.
  */
 export function searchPages(text: string): { matches: readonly string[]; isExact: boolean } {
   const words = text.toLowerCase().match(/[^\s"',;]+/g)

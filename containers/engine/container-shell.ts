@@ -75,8 +75,7 @@ export async function runProcess(
     },
     sleep: async (delayMs) => {
       onBlock?.()
-      // The shell runs a background job to its end before it continues, so this job would wait
-      // forever.
+      // The shell finishes a background job before it continues, so this job would wait forever.
       if (launch !== undefined && !hasLaunched && shell.jobs.isInJob)
         shell.stop('a background job waits before the server has started; start the server first')
 

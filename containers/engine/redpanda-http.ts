@@ -1,5 +1,4 @@
-// Serves the subset of Redpanda's admin API or HTTP Proxy that init scripts use, on a published
-// port.
+// Serves the part of Redpanda's admin API or HTTP Proxy that init scripts use, on a published port.
 import { findRejectionReason } from '../../src/base/request-guard.ts'
 import { createHttpServer, listenHttp } from '../../src/real/http-server.ts'
 import { serverTls } from '../../src/real/tls-settings.ts'

@@ -1,5 +1,4 @@
-// A Connect worker runs on this machine, but a script's connector must see only the worker's
-// container.
+// A worker runs on this machine, but a script's connector must see only the worker's container.
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
 import { unescape } from 'node:querystring'

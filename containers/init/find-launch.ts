@@ -1,5 +1,4 @@
-// Dry-runs the command of a Compose service before any server starts, to see how it launches its
-// server.
+// Dry-runs a Compose service's command before any server starts, to see how it launches its server.
 import { identifyCommand } from '../images/identify.ts'
 import type { ContainerSpec, ContainerLaunch } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'

@@ -1,5 +1,4 @@
-// Collects the text that a command may run. It only selects the services to run, and never affects
-// them.
+// Collects the text that a command may run. The text only selects which services are run.
 import { readdirSync } from 'node:fs'
 import { posix } from 'node:path'
 import { readScript } from '../images/command-text.ts'

@@ -1,6 +1,5 @@
 // Each container has its own network, but our servers share this machine's. Every container port
-// therefore gets a free loopback port, and a route to it from each address that the configuration
-// uses.
+// therefore gets a free loopback port, and a route to it from each configured address.
 import { present } from '../../src/base/assert.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'

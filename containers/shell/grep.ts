@@ -1,5 +1,4 @@
-// Implements GNU grep. The interpreter's version differs in its patterns and most option
-// combinations.
+// Implements GNU grep. The interpreter's grep differs in patterns and most option combinations.
 import { posix } from 'node:path'
 import { linesOf, type CommandCall, type Output } from './command.ts'
 import { reject, runUtility } from './library-utilities.ts'

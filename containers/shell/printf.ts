@@ -1,5 +1,4 @@
-// Implements Bash's `printf`. The interpreter's version uses 32-bit integers, doubles and
-// characters.
+// Implements Bash's `printf`. The interpreter uses 32-bit integers, doubles and character counts.
 import { reject } from './library-utilities.ts'
 
 const ESCAPE = String.raw`\\(?:[0-7]{1,3}|x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{1,8}|[abeEfnrtv\\"'?])`

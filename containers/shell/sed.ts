@@ -1,5 +1,4 @@
-// Implements GNU sed. The interpreter's version differs in its patterns, hold space and line
-// breaks.
+// Implements GNU sed. The interpreter's sed differs in its patterns, hold space and line breaks.
 import { posix } from 'node:path'
 import { linesOf, MAX_OUTPUT_BYTES, type CommandCall, type Output } from './command.ts'
 import { reject } from './library-utilities.ts'

@@ -1,5 +1,4 @@
-// Implements `sort` in the C locale, which the images use. The interpreter's uses the host's
-// locale.
+// Implements `sort` in the C locale, as in the images. The interpreter uses the host's locale.
 import { posix } from 'node:path'
 import { parseArgs } from 'node:util'
 import { UnsupportedCall } from '../model/program.ts'

@@ -1,5 +1,4 @@
-// Helpers for the custom checks of the built-in programs, which report their evidence even on a
-// pass.
+// Helpers for the built-in programs' custom checks, which report their evidence even on a pass.
 import assert from 'node:assert/strict'
 import type { CustomExpectation, Figures, Hook, RunContext } from '../../chaos/index.ts'
 import { present } from '../../../src/base/assert.ts'

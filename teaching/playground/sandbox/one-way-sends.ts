@@ -22,8 +22,7 @@ interface Send {
 
 /**
  * With acks=0, a record is acknowledged when it is written to a connection. This class waits until
- * the broker has read those bytes or the network has dropped them. Only then can the record count
- * as lost.
+ * the broker has read those bytes or the network has dropped them. Only then can it count as lost.
  */
 export class OneWaySends {
   readonly #scheduler: Scheduler

@@ -44,8 +44,7 @@ export function columnsOf(
   if (pinned.length === 0 && isInSight(newest)) return newest
   const exact = columnsBefore(partition, end, count)
   if (isInSight(exact)) return exact
-  // In order of priority: the offsets where the logs end or diverge, and then those before the
-  // ends.
+  // In order of priority: the offsets where the logs end or diverge, then those before the ends.
   const lasts = [leaderEnd, ...ends, ...stops].map((each) => each - 1)
   const cuts = replicas.flatMap(({ truncation }) => (truncation ? truncation.from - 1 : []))
   const wanted = [end - 1, ...pinned, stop, stop - 1, ...cuts, ...lasts]

@@ -68,8 +68,7 @@ export function pathBetween(from: Port, to: Port, layout: Layout): Path {
     return [start, { ...start, y: bottomOf(top) }]
   }
 
-  // Replication lines run on the right and controller lines on the left. Longer ones run further
-  // out.
+  // Replication lines are on the right, controller lines on the left. Longer ones run further out.
   const isAcross = layout.kind === 'across'
   const side = isAcross && (first < 0 || second < 0) ? 'left' : 'right'
   const step = side === 'left' ? 0.5 : 1.5
