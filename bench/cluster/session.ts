@@ -8,12 +8,11 @@ import {
   type Distribution,
 } from '../../fixture/launch/index.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
-import { settings as checkSettingNames } from '../../fixture/internal.ts'
+import { generateCertificates, settings as checkSettingNames } from '../../fixture/internal.ts'
 import type { BenchBaseline, ReportPlan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, BenchRun } from '../report/report.ts'
 import { BenchCluster } from './target.ts'
-import { createTlsConfigs } from './tls-configs.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
 
@@ -42,7 +41,7 @@ export interface SessionHooks {
   readonly progress: (line: string) => void
 }
 
-/** What all benchmarks share: the clusters to measure, progress output and the report's heading. */
+/** The state that all benchmarks share: the clusters, the progress output and the report's heading. */
 export class BenchSession {
   readonly options: SessionOptions
   readonly signal: AbortSignal
@@ -174,4 +173,19 @@ export async function alternate<Side extends { readonly name: string }>(
     }
   }
   return bySide
+}
+
+/** The `ssl.*` configs of brokers and their clients, with a new certificate authority. */
+async function createTlsConfigs(): Promise<Record<'broker' | 'client', Properties>> {
+  const { ca, broker } = await generateCertificates([], [])
+  const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca }
+  return {
+    broker: {
+      ...trust,
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': broker.key,
+      'ssl.keystore.certificate.chain': broker.cert,
+    },
+    client: { ...trust, 'security.protocol': 'SSL' },
+  }
 }

@@ -14,13 +14,12 @@ const POLL_MS = 250
 const TIMEOUT_MS = 30_000
 const CLICK_GAP_MS = 230
 
-/** The selectors of what each view draws for a producer's load. */
+/** The selectors of the elements that each view draws for a producer's load. */
 const DRAWN = { map: 'main a[aria-label^="Service"]', flow: '.flow .replica' }
 
 type WatchedView = keyof typeof DRAWN
 
 interface View {
-  /** The selector of a partition. */
   readonly partition: string
   /** A control that redraws the partitions. */
   readonly control: (page: Page, click: number) => Locator

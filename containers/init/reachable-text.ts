@@ -1,4 +1,4 @@
-// Collects the text that a command may use. It selects the services to run; it never decides what they do.
+// Collects the text that a command may run. The text only selects which services are run.
 import { readdirSync } from 'node:fs'
 import { posix } from 'node:path'
 import { readScript } from '../images/command-text.ts'

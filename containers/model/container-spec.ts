@@ -13,14 +13,13 @@ export interface ContainerLaunch {
   readonly files: ContainerFiles
   /** The launcher and its arguments, or empty for the image's own server. */
   readonly words: readonly string[]
-  /** Why these do not show all that the command does, or null if they do. */
+  /** Why the launch may not reflect everything that the command does; null if it does. */
   readonly gap: string | null
 }
 
 /** One container, whether a Compose file, a request to the Docker API or a KafkaContainer defines it. */
 export interface ContainerSpec {
   readonly name: string
-  /** The `container_name` of a Compose service. */
   readonly containerName?: string | undefined
   /** For a service that is built, the image that its Dockerfile starts from. */
   readonly image: string | null

@@ -1,4 +1,4 @@
-// `sort` in the order of the C locale, which the images have. The interpreter's uses the host's locale.
+// Implements `sort` in the C locale, as in the images. The interpreter uses the host's locale.
 import { posix } from 'node:path'
 import { parseArgs } from 'node:util'
 import { UnsupportedCall } from '../model/program.ts'

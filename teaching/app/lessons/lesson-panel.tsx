@@ -1,11 +1,19 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { LessonProgress } from '../../model/lesson-state.ts'
-import { findUntaughtTerms, newTerms, stepOf } from '../../model/taught.ts'
-import { Badge, linkTo, Problem, useAction, useDashboard } from '../../../dashboard/app/index.ts'
+import { findUntaughtTerms, newTerms, stepOf, taughtTerms } from '../../model/taught.ts'
+import {
+  Badge,
+  Dialog,
+  linkTo,
+  Menu,
+  Problem,
+  useAction,
+  useDashboard,
+} from '../../../dashboard/app/index.ts'
 import { ClientCode } from './client-code.tsx'
 import { LessonButton } from './lesson-button.tsx'
-import { LessonMenu } from './lesson-menu.tsx'
+import { TermList } from './term-list.tsx'
 import { Question, Result } from './lesson-round.tsx'
 import {
   changedSettings,
@@ -36,15 +44,21 @@ interface LessonPanelProps<Progress = LessonProgress> {
   readonly course: Course
   readonly progress: Progress
   readonly commands: LessonCommands
-  /** Where the student goes after the last lesson. */
+  /** The page that the student is sent to after the last lesson. */
   readonly sandboxUrl: string
   readonly pause?: Pause
-  /** Why the progress may be out of date. */
+  /** The reason why the displayed progress may be out of date. */
   readonly error?: string | null
   /** Leaves the URL's view as it is until the lesson takes its next step. */
   readonly keepsView?: boolean
   /** Further buttons, shown once the round's action has ended. */
   readonly children?: ComponentChildren
+}
+
+interface LessonMenuProps {
+  readonly progress: LessonProgress
+  readonly onRestart: () => unknown
+  readonly onSettings: () => void
 }
 
 /** Shows the first screen while `progress` is null. Must be inside a `Shell`. */
@@ -70,7 +84,7 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
     if (keepsView.current !== true) openView(progress)
     keepsView.current = false
 
-    // Each step removes the button that led to it. The focus stays put if it is anywhere else.
+    // Each step removes the button that started it. Focus that is elsewhere is left alone.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
     heading.current?.closest('.guide')?.scrollTo(0, 0)
   }, [name, step, phase])
@@ -171,7 +185,7 @@ function Status({ progress, pause }: Pick<LessonPanelProps, 'progress' | 'pause'
     )
   }
 
-  // The lesson API describes its own waits, and does not know which terms the student has met.
+  // The lesson API's descriptions of its waits may use terms that the student has not learned yet.
   const { waitingFor } = progress
   const isClear =
     waitingFor !== null && findUntaughtTerms(waitingFor, stepOf(progress)).length === 0
@@ -211,4 +225,25 @@ function openView({ round, phase }: LessonProgress): void {
   const [name, id] = phase === 'observed' ? resultView : view
   const hash = linkTo(name, id)
   if (location.hash !== hash) location.replace(hash)
+}
+
+function LessonMenu({ progress, onRestart, onSettings }: LessonMenuProps): JSX.Element {
+  const [showsGlossary, setShowsGlossary] = useState(false)
+
+  return (
+    <>
+      <Menu label="Lesson options" icon="down" isIconOnly>
+        {progress.settings.length > 0 && <button onClick={onSettings}>Settings</button>}
+        <button onClick={() => setShowsGlossary(true)}>Glossary</button>
+        <button onClick={onRestart}>Restart the lesson</button>
+      </Menu>
+      {showsGlossary && (
+        <Dialog title="Glossary" onClose={() => setShowsGlossary(false)}>
+          <TermList
+            terms={taughtTerms(stepOf(progress)).toSorted((a, b) => a.name.localeCompare(b.name))}
+          />
+        </Dialog>
+      )}
+    </>
+  )
 }

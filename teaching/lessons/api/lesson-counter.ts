@@ -11,7 +11,6 @@ const RECORD_LIMIT = 5000
 /** How long a broker gets to append a record that it has read from the network. */
 const APPEND_MS = 100
 
-/** The cluster of a lesson. */
 interface CountedCluster {
   /** In the time base of the frames. */
   nowMs(): number
@@ -32,7 +31,7 @@ interface Transit {
   dueMs: number
 }
 
-/** Counts the records of a lesson's clients, on the simulator and on a live cluster alike. */
+/** Counts the records of a lesson's clients, both in the simulator and on a live cluster. */
 export class LessonCounter extends RecordCounter {
   readonly holders: Set<Holder> = new Set()
   readonly #cluster: CountedCluster
@@ -124,7 +123,7 @@ export class LessonCounter extends RecordCounter {
     }
   }
 
-  /** Stops judging the group, until its offsets are reset or it is deleted. */
+  /** Stops checking the group, until its offsets are reset or it is deleted. */
   exempt(group: string): void {
     this.#exempt.add(group)
   }

@@ -1,7 +1,7 @@
-import type { Frame, GroupState, FramePartition } from '../../../model/frame.ts'
+import { topicOf, type Frame, type GroupState, type FramePartition } from '../../../model/frame.ts'
 import { isUserTopicOf } from '../partition-totals.ts'
 
-/** What the picture is about. `all` stands for the topics that are not internal. */
+/** The topic, partition, group or quorum that is shown. `all` means all non-internal topics. */
 export type PictureSubject =
   | { readonly kind: 'all' | 'quorum' }
   | { readonly kind: 'topic' | 'partition' | 'group'; readonly name: string }
@@ -55,8 +55,4 @@ export function topicsOf(group: GroupState, { clients, workers }: Frame): Readon
   const isMember = (id: string): boolean =>
     members.some(({ client }) => client === id) && !workers.some(({ client }) => client === id)
   return new Set(clients.flatMap(({ id, consumes }) => (isMember(id) ? consumes : [])))
-}
-
-export function topicOf(partitionId: string): string {
-  return partitionId.slice(0, partitionId.lastIndexOf('-'))
 }

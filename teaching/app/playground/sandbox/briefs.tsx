@@ -1,4 +1,3 @@
-// The texts with which the panel introduces a sandbox, a challenge or a scenario.
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { ScenarioState } from '../../../model/playground.ts'
@@ -30,7 +29,7 @@ export function ChallengeBrief({ challenge, isHintPrimary }: ChallengeBriefProps
   return (
     <>
       <p class={verdict === 'open' && hint === undefined ? undefined : 'wide-only'}>{goal}</p>
-      <div class="standing">
+      <div class="brief-row">
         <p role="status" class="verdict">
           <Badge tone={tone}>{text}</Badge> {evidence}
         </p>

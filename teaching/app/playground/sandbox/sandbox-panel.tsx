@@ -95,7 +95,7 @@ function Brief({ playground, state, next }: PanelProps): JSX.Element {
 
   return (
     <div class="brief" role="group" aria-label="Description" tabIndex={0}>
-      <div class="standing">
+      <div class="brief-row">
         <h2 id="sandbox-title">{challenge?.title ?? scenario?.name ?? 'Sandbox'}</h2>
         {isFreePlay && next !== null && <PictureHint />}
       </div>
@@ -152,7 +152,7 @@ function chooseNextAction({ state, controls, catalogue }: Playground): NextActio
   if (awaitsResult(state))
     return { label: 'Show the verdict', run: async () => player.setMode('skipping') }
 
-  // In a challenge, the faults are the way to the goal.
+  // In a challenge, the viewer has to find the right faults, so none is suggested.
   if (challenge !== undefined) return null
   if (frame.faults.length === 0) return offerCrash(player, frame)
 
