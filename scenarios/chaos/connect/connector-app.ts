@@ -13,7 +13,7 @@ import {
   type Pacing,
   type Restart,
 } from '../app/application.ts'
-import { DEFAULT_MS, durationMs } from '../faults/firing.ts'
+import { DEFAULT_MS, durationMs } from '../faults/fault-context.ts'
 import { hasFired } from '../history/fault-record.ts'
 import type { Violation } from '../report.ts'
 import type { Conclusion, RunJudgement } from '../verdict/judge.ts'

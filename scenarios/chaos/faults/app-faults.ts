@@ -6,7 +6,7 @@ import {
   durationMs,
   type Firing,
   type InjectorOptions,
-} from './firing.ts'
+} from './fault-context.ts'
 import type { Instance } from '../app/instance.ts'
 import { commandOf, isInline } from '../scenario-fields.ts'
 import type { FaultTiming, ProcessFault } from '../scenario.ts'

@@ -16,7 +16,12 @@ import {
   whileLagging,
 } from './consumer-lag.ts'
 import { CODECS } from './fault-kinds.ts'
-import { TRIGGER_TIMEOUT_MS, warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
+import {
+  TRIGGER_TIMEOUT_MS,
+  warnOfDefect,
+  type Firing,
+  type InjectorOptions,
+} from './fault-context.ts'
 import {
   COMMITTED,
   CONSUME_MS,

@@ -4,7 +4,7 @@ import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts
 import type { FaultTiming } from '../scenario.ts'
 import { injectShared } from './cluster-faults.ts'
 import type { Injectors } from './definitions/definition.ts'
-import { DEFAULT_MS, durationMs, type Firing } from './firing.ts'
+import { DEFAULT_MS, durationMs, type Firing } from './fault-context.ts'
 import { demote } from './replica-sizes.ts'
 
 const HANDOVER_MS = 400

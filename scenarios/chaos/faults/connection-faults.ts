@@ -14,7 +14,7 @@ import {
   warnOfDefect,
   type Firing,
   type InjectorOptions,
-} from './firing.ts'
+} from './fault-context.ts'
 import { SASL_SESSION_MS } from '../limits.ts'
 
 const IDLE_MS = 700

@@ -5,7 +5,7 @@ import { shortenResponse, type LengthChoice } from '../../../src/wire/shorten-fe
 import type { InputFeed } from '../input/input-feed.ts'
 import type { InputLog } from '../input/input-log.ts'
 import type { Item } from '../record-id.ts'
-import type { Firing, InjectorOptions } from './firing.ts'
+import type { Firing, InjectorOptions } from './fault-context.ts'
 
 /** Longer than the usual `fetch.max.wait.ms`. */
 const WAITING_FETCH_MS = 1000

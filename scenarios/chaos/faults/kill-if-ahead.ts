@@ -1,6 +1,6 @@
 // Kills the application at the worst moment: when it has given up a record that has no output yet. A
 // correct application has no such moment, so this fault costs it no time.
-import type { Firing, InjectorOptions } from './firing.ts'
+import type { Firing, InjectorOptions } from './fault-context.ts'
 import { quote, type Item } from '../record-id.ts'
 
 const MAX_STALLS = 5

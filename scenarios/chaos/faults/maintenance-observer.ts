@@ -7,7 +7,7 @@ import {
   type FaultObserver,
   type Steps,
 } from '../../../failures/faults/index.ts'
-import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'
+import { BURST_RECORDS, type Firing, type InjectorOptions } from './fault-context.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { prepareDestruction, type Destruction } from './topic-destruction.ts'

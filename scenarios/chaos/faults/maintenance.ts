@@ -11,7 +11,7 @@ import {
 import { isSamePartition, type FetchEntry } from '../../../failures/history/journal/index.ts'
 import { eventsOf } from '../history/history.ts'
 import { commandOf, isInline } from '../scenario-fields.ts'
-import { BURST_RECORDS, type Firing, type InjectorOptions } from './firing.ts'
+import { BURST_RECORDS, type Firing, type InjectorOptions } from './fault-context.ts'
 import { MaintenanceObserver } from './maintenance-observer.ts'
 import { demote, saveLeaders } from './replica-sizes.ts'
 import { findDestructionObstacle } from './topic-destruction.ts'

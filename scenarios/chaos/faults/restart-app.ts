@@ -1,5 +1,5 @@
 import { GRACE_MS } from '../app/application.ts'
-import type { Firing, InjectorOptions } from './firing.ts'
+import type { Firing, InjectorOptions } from './fault-context.ts'
 
 const POLL_MS = 100
 

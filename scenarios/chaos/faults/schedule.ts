@@ -7,7 +7,12 @@ import type { Injectors } from './definitions/definition.ts'
 import { describeTrigger } from './describe-trigger.ts'
 import { actsOnApp, definitionOf, findPlatformObstacle, needsOf } from './fault-table.ts'
 import { FAULT_KINDS } from './fault-kinds.ts'
-import { DEFAULT_MS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
+import {
+  DEFAULT_MS,
+  TRIGGER_TIMEOUT_MS,
+  type Firing,
+  type InjectorOptions,
+} from './fault-context.ts'
 import { saveLeaders } from './replica-sizes.ts'
 import type { ScenarioStep, Witness } from '../report.ts'
 import { formatMs } from '../format-ms.ts'

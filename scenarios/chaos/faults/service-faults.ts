@@ -10,7 +10,7 @@ import {
   durationMs,
   type Firing,
   type InjectorOptions,
-} from './firing.ts'
+} from './fault-context.ts'
 import { quote } from '../record-id.ts'
 import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import { formatMs } from '../format-ms.ts'

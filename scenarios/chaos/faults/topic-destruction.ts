@@ -9,7 +9,7 @@ import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
 import { connectorAppOf, isInline } from '../scenario-fields.ts'
-import type { InjectorOptions } from './firing.ts'
+import type { InjectorOptions } from './fault-context.ts'
 
 /** After this long, the timeline says what the runner is waiting for. */
 const NOTICE_MS = 5000

@@ -15,7 +15,12 @@ import {
   shortenFetches,
   whileLagging,
 } from './consumer-lag.ts'
-import { TRIGGER_TIMEOUT_MS, warnOfDefect, type Firing, type InjectorOptions } from './firing.ts'
+import {
+  TRIGGER_TIMEOUT_MS,
+  warnOfDefect,
+  type Firing,
+  type InjectorOptions,
+} from './fault-context.ts'
 import { restartApp } from './restart-app.ts'
 import { TimeoutError } from '../../../src/base/errors.ts'
 import { describePosition } from '../verdict/delivery.ts'

@@ -1,7 +1,7 @@
 // Prepares an `unreplicated` kill by leaving records on one broker alone.
 import type { Fault } from '../../../fixture/index.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
-import { DEFAULT_MS, type BrokerLog, type InjectorOptions } from './firing.ts'
+import { DEFAULT_MS, type BrokerLog, type InjectorOptions } from './fault-context.ts'
 import {
   hasCaughtUp,
   hasLag,

@@ -5,7 +5,7 @@ import type { ScheduledFault } from '../scenario.ts'
 import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 import { definitionOf } from './fault-table.ts'
-import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
+import { BURST_RECORDS, type InjectorOptions } from './fault-context.ts'
 
 /** The requests with which the application writes or commits records that it has received. */
 const WORK_APIS = new Set<unknown>(EVIDENCE_APIS.filter((api) => api !== 'Fetch'))

@@ -19,7 +19,7 @@ import {
   TRIGGER_TIMEOUT_MS,
   type Firing,
   type InjectorOptions,
-} from './firing.ts'
+} from './fault-context.ts'
 
 const POLL_MS = 200
 const BURST_MS = 2000

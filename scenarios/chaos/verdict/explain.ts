@@ -19,7 +19,7 @@ import { fetchesOf, logOffsetOf } from '../../../failures/history/journal/index.
 import { isLeftover, type ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
-import { findReached } from './leftovers.ts'
+import { findReached } from './partial-writes.ts'
 import { circumstancesOf, findOvertakenMs } from './loss-circumstances.ts'
 import type { Run } from './rules.ts'
 import { SAMPLE_RECORDS, type RecordHistory } from './record-history.ts'

@@ -19,7 +19,7 @@ import { allowHint, findMissedFault, findUntested, listIdleFaults } from './cove
 import { addTallies, tallyOf, type Tally } from './tally.ts'
 import { plainViolation } from './explain.ts'
 import { HistoryFindings } from './findings.ts'
-import { listUnfollowed } from './leftovers.ts'
+import { listUnfollowed } from './partial-writes.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
 import { allowForServerClock } from './server-clock.ts'

@@ -1,7 +1,7 @@
 // The runner works around a known defect only for the library that has it.
 import { expect, it } from 'vitest'
 import { startCluster } from '../../../fixture/index.ts'
-import type { InjectorOptions } from '../../../scenarios/chaos/faults/firing.ts'
+import type { InjectorOptions } from '../../../scenarios/chaos/faults/fault-context.ts'
 import { disconnectStaleLookups } from '../../../scenarios/chaos/faults/topic-faults.ts'
 import { eventsOf } from '../../../scenarios/chaos/history/history.ts'
 import { Recorder } from '../../../scenarios/chaos/history/recorder.ts'

@@ -11,7 +11,7 @@ import {
 import type { BacklogFault } from '../../scenario.ts'
 import { describePosition } from '../../verdict/delivery.ts'
 import { CODECS } from '../fault-kinds.ts'
-import type { Firing, InjectorOptions } from '../firing.ts'
+import type { Firing, InjectorOptions } from '../fault-context.ts'
 import { addPartition } from '../new-partition.ts'
 import { lacksGracefulStop, NO_SIGTERM } from '../platform-limits.ts'
 import { applyRetention, compactInput } from '../topic-faults.ts'

@@ -2,7 +2,7 @@
 import { findColumn } from '../../../../../connectors/jdbc/index.ts'
 import { SAMPLES, solveChecks } from './check-solver.ts'
 import { generatorFor } from './converted-values.ts'
-import { TEXT } from './stand-in-table.ts'
+import { TEXT } from './fallback-table.ts'
 import { referencedBy } from './table-copy.ts'
 import {
   findReceiver,

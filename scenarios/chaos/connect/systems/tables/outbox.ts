@@ -2,7 +2,7 @@
 import { findColumn } from '../../../../../connectors/jdbc/index.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { type Settings } from '../settings.ts'
-import { TEXT, type ColumnTypes } from './stand-in-table.ts'
+import { TEXT, type ColumnTypes } from './fallback-table.ts'
 import { isNumeric, type FlowField } from './table-flow.ts'
 import type { TableShape } from './table-shape.ts'
 import { pairsOf, route } from './transform-trace.ts'
