@@ -54,7 +54,7 @@ export {
   findMissingCapability,
   isMaintenance,
   kindOfName,
-  type FaultKind,
+  type ClusterFaultKind,
   type FaultName,
   type FaultNeeds,
   type FaultParams,

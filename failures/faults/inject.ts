@@ -2,10 +2,10 @@
 import type { Capability, ClusterWith, Effect, FaultCluster } from './cluster.ts'
 import type { FaultObserver, InjectionOutcome } from './definition.ts'
 import { resultOf, wait, type Steps } from './steps.ts'
-import { describeLack, FAULTS, findMissingCapability, type FaultKind } from './table.ts'
+import { describeLack, FAULTS, findMissingCapability, type ClusterFaultKind } from './table.ts'
 
 export interface FaultRequest {
-  readonly kind: FaultKind
+  readonly kind: ClusterFaultKind
   /** A name or a selector; for a fault of a topic, its name. */
   readonly target: string
   /** The caller has validated them. */

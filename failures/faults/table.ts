@@ -71,38 +71,38 @@ type Table = typeof TABLE
 export type MaintenanceKind = keyof typeof MAINTENANCE
 
 /** The spelling of a fault in saved schedules, JSON output and traces. */
-export type FaultKind = keyof Table
+export type ClusterFaultKind = keyof Table
 
 /** The spelling of a fault in scenarios and printed text. */
-export type FaultName<K extends FaultKind = FaultKind> = {
+export type FaultName<K extends ClusterFaultKind = ClusterFaultKind> = {
   [P in K]: [NonNullable<Table[P]['name']>] extends [never] ? P : NonNullable<Table[P]['name']>
 }[K]
 
 export type KindOfName<Name extends FaultName> = {
-  [K in FaultKind]: Name extends FaultName<K> ? K : never
-}[FaultKind]
+  [K in ClusterFaultKind]: Name extends FaultName<K> ? K : never
+}[ClusterFaultKind]
 
-export type FaultParams<K extends FaultKind> = ParamsOf<NonNullable<Table[K]['params']>>
+export type FaultParams<K extends ClusterFaultKind> = ParamsOf<NonNullable<Table[K]['params']>>
 
-export type FaultNeeds<K extends FaultKind> = Table[K]['needs'][number]
+export type FaultNeeds<K extends ClusterFaultKind> = Table[K]['needs'][number]
 
-export const FAULTS: Readonly<Record<FaultKind, FaultDefinition>> = TABLE
-export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[]
+export const FAULTS: Readonly<Record<ClusterFaultKind, FaultDefinition>> = TABLE
+export const FAULT_KINDS = Object.keys(FAULTS) as readonly ClusterFaultKind[]
 
-export function isMaintenance(kind: FaultKind): boolean {
+export function isMaintenance(kind: ClusterFaultKind): boolean {
   return kind in MAINTENANCE
 }
 
-export function faultName(kind: FaultKind): string {
+export function faultName(kind: ClusterFaultKind): string {
   return FAULTS[kind].name ?? kind
 }
 
-export function kindOfName(name: unknown): FaultKind | undefined {
+export function kindOfName(name: unknown): ClusterFaultKind | undefined {
   return FAULT_KINDS.find((kind) => faultName(kind) === name)
 }
 
 export function findMissingCapability(
-  kind: FaultKind,
+  kind: ClusterFaultKind,
   capabilities: readonly Capability[],
 ): Capability | undefined {
   return FAULTS[kind].needs.find((each) => !capabilities.includes(each))

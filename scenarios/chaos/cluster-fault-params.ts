@@ -1,21 +1,23 @@
 // The parameters of the cluster's faults that the fixture can apply, by name. Only types import this file.
 import type { FIXTURE_CAPABILITIES } from '../../fixture/internal.ts'
 import type {
-  FaultKind,
+  ClusterFaultKind,
   FaultName,
   FaultNeeds,
   FaultParams,
   MaintenanceKind,
 } from '../../failures/faults/index.ts'
 
-type Capability = (typeof FIXTURE_CAPABILITIES)[number]
+type FixtureCapability = (typeof FIXTURE_CAPABILITIES)[number]
 
 /**
  * The compiler spells out an inferred type in the package's declarations. Those must not refer to
  * valibot, which is bundled, and a named type would.
  */
 declare function inferParams(): {
-  readonly [K in FaultKind as FaultNeeds<K> extends Capability ? FaultName<K> : never]: {
+  readonly [
+    K in ClusterFaultKind as FaultNeeds<K> extends FixtureCapability ? FaultName<K> : never
+  ]: {
     readonly [P in keyof FaultParams<K>]: FaultParams<K>[P]
   }
 }

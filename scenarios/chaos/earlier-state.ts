@@ -32,24 +32,26 @@ export class EarlierState {
   ): Promise<Result> {
     const places = this.#findSuspects(result, hasWorked)
     if (places.length === 0) return this.#hintIfSilent(result)
-    if (result.skips.hasFetchedBeyondLog) return this.#doubt(result, 'seek')
+    if (result.skips.hasFetchedBeyondLog) return this.#makeInconclusive(result, 'seek')
 
     if (this.#isRemembered === undefined) {
       const { skips } = await repeat()
       this.#isRemembered = places.some((place) => skipsDelivered(result.skips, skips, place))
     }
-    return this.#isRemembered ? this.#doubt(result, 'repeat') : result
+    return this.#isRemembered ? this.#makeInconclusive(result, 'repeat') : result
   }
 
   /** For a run on a copy of the files, which a repeat would find unchanged. */
   reviewCopy<Result extends RunResult>(result: Result, writesFiles: boolean): Result {
-    const isDoubtful =
+    const mayHaveEarlierState =
       writesFiles &&
       this.#scenario.setup === undefined &&
       result.faults.length === 0 &&
       this.#findSuspects(result).length > 0 &&
       result.skips.routes.every(({ later }) => later === 0)
-    return isDoubtful ? this.#doubt(result, 'files') : this.#hintIfSilent(result)
+    return mayHaveEarlierState
+      ? this.#makeInconclusive(result, 'files')
+      : this.#hintIfSilent(result)
   }
 
   #findSuspects(result: RunResult, hasWorked = false): readonly string[] {
@@ -68,7 +70,10 @@ export class EarlierState {
     return findSuspectPlaces(skips, repeatsIds && keepsIds)
   }
 
-  #doubt<Result extends RunResult>(result: Result, evidence: keyof typeof EVIDENCE): Result {
+  #makeInconclusive<Result extends RunResult>(
+    result: Result,
+    evidence: keyof typeof EVIDENCE,
+  ): Result {
     const reason =
       'some inputs have no output, but state from an earlier run can explain that, such as stored offsets or ' +
       `processed IDs of the application. ${EVIDENCE[evidence]}. ${this.#remedy}`

@@ -31,7 +31,7 @@ export function reportReleases(scenario: Scenario): Pick<RunReport, 'releases'> 
 }
 
 /** The reason why the oldest broker cannot have this fault, or null. */
-export function findReleaseObstacle(scenario: Scenario, fault: ScheduledFault): string | null {
+export function findReleaseLimitation(scenario: Scenario, fault: ScheduledFault): string | null {
   const used = definitionOf(fault).findFeature?.(fault) ?? null
   if (used === null) return null
 
@@ -46,6 +46,6 @@ export function checkReleaseSupports(
   fault: ScheduledFault,
   flag: string,
 ): void {
-  const obstacle = findReleaseObstacle(scenario, fault)
-  if (obstacle !== null) throw new ConfigError(`${flag} cannot be used, because ${obstacle}`)
+  const limitation = findReleaseLimitation(scenario, fault)
+  if (limitation !== null) throw new ConfigError(`${flag} cannot be used, because ${limitation}`)
 }

@@ -17,7 +17,7 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isObject } from '../../src/base/is-object.ts'
 import { explainMissingFault } from './faults/cluster-faults.ts'
 import { CAPABILITIES } from './faults/definitions/capabilities.ts'
-import type { FaultDefinition } from './faults/definitions/definition.ts'
+import type { ScenarioFaultDefinition } from './faults/definitions/definition.ts'
 import { requestNames } from './faults/definitions/requests.ts'
 import { definitionOf, findDefinition, needsOf, SCENARIO_FAULTS } from './faults/fault-table.ts'
 import { isInline, requestsOf } from './scenario-fields.ts'
@@ -36,7 +36,7 @@ export const duration = v.custom<Duration>(
   expected("a duration up to 24h, such as '500ms'"),
 )
 
-const standing = {
+const untriggered = {
   fault: v.unknown(),
   timeout: optional(duration),
   optional: optional(boolean),
@@ -44,7 +44,7 @@ const standing = {
   part: optional(integer(1, MAX_PARTS)),
 }
 const triggered = {
-  ...standing,
+  ...untriggered,
   at: optional(duration),
   before: optional(requestNames),
   after: optional(requestNames),
@@ -84,9 +84,9 @@ export function scheduleOf(scenario: Scenario, seed: number): readonly Scheduled
   return schedule
 }
 
-function schemaOf({ when = {}, params, lasts, watch }: FaultDefinition): v.GenericSchema {
+function schemaOf({ when = {}, params, lasts, watch }: ScenarioFaultDefinition): v.GenericSchema {
   const entries: v.ObjectEntries = {
-    ...(watch === undefined ? triggered : standing),
+    ...(watch === undefined ? triggered : untriggered),
     ...(lasts && { for: optional(duration) }),
     ...Object.fromEntries(Object.keys(when).map((field) => [field, v.unknown()])),
     ...params,

@@ -1,7 +1,12 @@
 // Our clients, Connect, the registry, Streams and MirrorMaker survive every maintenance fault.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { StartClusterOptions } from '../../fixture/index.ts'
-import { FAULT_KINDS, FAULTS, isMaintenance, type FaultKind } from '../../failures/faults/table.ts'
+import {
+  FAULT_KINDS,
+  FAULTS,
+  isMaintenance,
+  type ClusterFaultKind,
+} from '../../failures/faults/table.ts'
 import { Site } from '../support/survival/site.ts'
 import { coreIf } from '../support/tiers/core-tests.ts'
 
@@ -16,7 +21,7 @@ const CLUSTERS = {
   'release 3.9': { protocol: '3.9' },
 } as const satisfies Record<string, StartClusterOptions>
 
-function clusterFor(kind: FaultKind): keyof typeof CLUSTERS {
+function clusterFor(kind: ClusterFaultKind): keyof typeof CLUSTERS {
   const { needs } = FAULTS[kind]
   if (needs.includes('releases')) return 'release 3.9'
 

@@ -35,14 +35,14 @@ export const ABSENCES: readonly FailedTestRule[] = [
   }),
   row('early-read', examineLastRead, {
     needs: ['hasLateRecords'],
-    doubtedBy: [isNotWaiting],
+    uncertainIf: [isNotWaiting],
     text: (it) =>
       `the test read ${quote(it.topic)} before ${records(it.late)} from ${writersOf(it.late)} arrived`,
     advice: 'await or flush the sends first, or give the read a count, so that it waits',
   }),
   row('connector-inactive', examineConnectors, {
     refutedBy: ['hasFailed', 'isWorking'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `connector ${quote(it.group)} ${it.state === 'RUNNING' ? 'has no tasks' : `is ${it.state}`}`,
     advice: 'resume the connector, or wait until its tasks are running',
@@ -71,7 +71,7 @@ export const ABSENCES: readonly FailedTestRule[] = [
   row('no-client', examineNeedForClients, {
     needs: ['isComplete', 'needsClient'],
     refutedBy: ['hasClients'],
-    doubtedBy: ['awaitsNothing'],
+    uncertainIf: ['awaitsNothing'],
     text: () => 'no client connected to this cluster or sent a request during the test',
     advice: (_, { code }) =>
       `check that the application has started, that its sends are flushed, and that it uses ${code.address}`,
@@ -79,7 +79,7 @@ export const ABSENCES: readonly FailedTestRule[] = [
   row('no-consumer', unreadTopics, {
     needs: ['isComplete', 'isInput'],
     refutedBy: ['isClientJoining'],
-    doubtedBy: [isNotWaiting],
+    uncertainIf: [isNotWaiting],
     text: (it) => `no consumer has subscribed to or fetched ${recordsOf(it)}`,
     advice: (_, { code }) =>
       `check that the consumer runs and polls long enough, that its subscription matches the topic, and that it uses ${code.address}`,
@@ -104,14 +104,14 @@ export const ABSENCES: readonly FailedTestRule[] = [
   row('no-records', examineNewClient, {
     needs: ['isComplete', 'hasOnlyPrepared'],
     refutedBy: ['isFixtureUsed'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${clientName(it.clientId)} connected, but neither produced nor fetched; the cluster has ${list(it.known.map(quote), 'other topic') || 'no topics'}`,
     advice: 'check that its topic exists, and await or flush each send and check its error',
   }),
-  row('earlier-records', examineLeftovers, {
+  row('earlier-records', examineEarlierRecords, {
     needs: ['isRead'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `this test read ${quote(it.topic)}, which still has ${records(it.own)} from before the test`,
     advice: (_, { code }) =>
@@ -120,14 +120,14 @@ export const ABSENCES: readonly FailedTestRule[] = [
   row('redelivery', repeatedReads, {
     needs: ['wasConsumed'],
     refutedBy: ['isLoop', 'isSeek'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${it.name} fetched records of ${keyOf(it)} again after a restart or rebalance, from offset ${it.startOffset}, because it had not committed them`,
     advice:
       "commit the last record's offset plus one before the consumer stops, or make the processing idempotent",
   }),
   row('throttled', ({ events }) => eventsOf(events, 'quota.throttled'), {
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${clientName(it.clientId)} exceeded its ${it.quota} quota, and was throttled for ${it.throttleTimeMs} ms`,
     advice: 'raise the quota, or wait longer',
@@ -212,7 +212,7 @@ function* examineNewClient({ clients, writes, calls, view, createdTopics, sinceM
   if (client) yield { clientId: client.clientId, known, hasOnlyPrepared, isFixtureUsed }
 }
 
-function* examineLeftovers({
+function* examineEarlierRecords({
   earlierWrites,
   writes,
   consumers,
@@ -223,9 +223,9 @@ function* examineLeftovers({
   const written = topicsOf(writes)
   const reads = consumers.flatMap((it) => it.reads).filter(({ startedMs }) => startedMs >= sinceMs)
   // Records from before the cluster was ready are part of its setup.
-  const leftovers = earlierWrites.filter(({ topic, atMs }) => written.has(topic) && atMs >= readyMs)
+  const earlier = earlierWrites.filter(({ topic, atMs }) => written.has(topic) && atMs >= readyMs)
 
-  for (const [topic, own] of Map.groupBy(leftovers, (write) => write.topic)) {
+  for (const [topic, own] of Map.groupBy(earlier, (write) => write.topic)) {
     yield { topic, own, isRead: topicsOf(calls).has(topic) || countDelivered(reads, own) > 0 }
   }
 }

@@ -51,7 +51,7 @@ export function findCauses(test: Activity): readonly FailedTestFinding[] {
   const findings = FAILED_TEST.flatMap((row) => row.find(test, examined))
 
   return [...Map.groupBy(findings, ({ cause }) => cause).values()].flatMap((alike) =>
-    alike.sort((a, b) => Number(a.isDoubtful) - Number(b.isDoubtful)),
+    alike.sort((a, b) => Number(a.isUncertain) - Number(b.isUncertain)),
   )
 }
 
@@ -65,7 +65,7 @@ export function chooseCause(
 ): Choice | undefined {
   const [first] = findings
   if (first === undefined) return undefined
-  if (first.cause === 'broker-failed' && !first.isDoubtful)
+  if (first.cause === 'broker-failed' && !first.isUncertain)
     return { finding: first, isLikely: true }
 
   // A suite's history and output also have the errors and unread records of its passing tests.
@@ -89,7 +89,7 @@ export function chooseCause(
 
   const finding = (test.scope === 'concurrent' && findings.find(isOwn)) || first
   const isTied = isOwn(finding) && (!isError(finding) || hasSymptom(finding, test))
-  return { finding, isLikely: isTied && !finding.isDoubtful }
+  return { finding, isLikely: isTied && !finding.isUncertain }
 }
 
 /** Whether the test failed as it would after an error that its client could not report. */

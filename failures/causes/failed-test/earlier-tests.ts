@@ -16,13 +16,13 @@ export const EARLIER_TEST: FailedTestRule = row('earlier-test', examineOrigins, 
 /** Other causes take precedence, because such a record need not have affected the test. */
 export const POSSIBLE_EARLIER_TEST: FailedTestRule = row('earlier-test', examineOrigins, {
   refutedBy: ['isTied'],
-  doubtedBy: [always],
+  uncertainIf: [always],
   ...WORDING,
 })
 
 export const FENCED_SERVICE: FailedTestRule = row('fenced-service', examineFencedMembers, {
   needs: ['isComplete', 'isMissed'],
-  doubtedBy: ['hasNewClient', ({ isWaiting }) => !isWaiting],
+  uncertainIf: ['hasNewClient', ({ isWaiting }) => !isWaiting],
   text: ({ group, test }) =>
     `group ${quote(group)} has no consumer: the test ${quote(test.name)} started one and failed, so it was fenced`,
   advice: 'if the service is meant for the whole file, start it in beforeAll instead of in a test',

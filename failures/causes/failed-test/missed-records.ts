@@ -19,7 +19,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   row('aborted-transaction', examine.transactions, {
     needs: ['isComplete', 'needsCommit'],
     refutedBy: ['isOpen'],
-    doubtedBy: ['isAborted'],
+    uncertainIf: ['isAborted'],
     text: (it) =>
       `the transaction of ${quote(it.id)} ${it.isAborted ? 'was aborted' : 'timed out'}, so read_committed consumers skip its ${records(it.writes)} in ${list(it.writes.map(keyOf))}`,
     advice: (it) =>
@@ -29,7 +29,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   }),
   row('deleted-records', examine.deletions, {
     needs: ['isComplete', 'hasUnfetched'],
-    doubtedBy: ['wasRead'],
+    uncertainIf: ['wasRead'],
     text: (it) =>
       `the records before offset ${it.logStartOffset} of ${keyOf(it)} were deleted, by retention or DeleteRecords, before any consumer had fetched them`,
     advice: "check the topic's retention.ms and retention.bytes, and the records' timestamps",
@@ -53,7 +53,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   row('shared-group', examine.newMembers, {
     needs: ['isComplete', 'sharesRecords', 'hasIdleMember'],
     refutedBy: ['losesToOldMember'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${it.together.length} consumers share ${it.name}, and one of them (${clientName(it.idle?.clientId ?? '')}) has no partition with records`,
     advice:
@@ -61,7 +61,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   }),
   row('shared-group', examine.skippedRecords, {
     needs: ['isComplete', startedAt('committed'), 'isBeforeTest'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${it.name} resumed at its committed offset ${it.startOffset} of ${keyOf(it)}, after ${recordsOf(it)} from before this test`,
     advice:
@@ -69,7 +69,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   }),
   row('offset-reset', examine.skippedRecords, {
     needs: ['isComplete', startedAt('latest')],
-    doubtedBy: ['hasRecords'],
+    uncertainIf: ['hasRecords'],
     text: (it) =>
       `${it.name} started at the latest offset (offset ${it.startOffset} of ${keyOf(it)}), after ${recordsOf(it)} had been written`,
     advice: (it, test) =>
@@ -77,21 +77,21 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   }),
   row('offset-reset', examine.skippedRecords, {
     needs: ['isComplete', startedAt('other')],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${it.name} moved to offset ${it.startOffset} of ${keyOf(it)}, as after a seek, so it skipped ${recordsOf(it)}`,
     advice: 'check the offset that the consumer seeks to',
   }),
   row('offset-reset', examine.unreachedRecords, {
     needs: ['isComplete', 'isLateShareMember'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `${it.name} was assigned its partitions after ${recordsOf(it)} had been written, and a share group starts at the latest offset by default`,
     advice: 'set the group config share.auto.offset.reset=earliest',
   }),
   row('committed-offset', examine.newMembers, {
     needs: ['isComplete', 'hasResumedInVain'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: ({ name, resumed }) =>
       `the last consumer of ${name} got no records, because it resumed at offset ${resumed?.startOffset} of ${resumed && keyOf(resumed)}, which an earlier member had committed`,
     advice:
@@ -135,13 +135,13 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
   }),
   row('fault', examine.firedFaults, {
     needs: ['isComplete', 'lacksProgress'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) => `the clients have not recovered from an injected ${list(it.faults)}`,
     advice: 'check that the fault ends, and that the client retries in time',
   }),
   row('held-fetch', examine.heldFetches, {
     needs: ['isComplete', 'isLong'],
-    doubtedBy: [always],
+    uncertainIf: [always],
     text: (it) =>
       `the broker held back the records of ${keyOf(it)}, because ${it.name} asks for at least ${it.minBytes} bytes in each Fetch`,
     advice: "lower the consumer's minimum fetch size, or its maximum wait",
@@ -175,7 +175,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
     needs: ['isComplete', 'hadLeft'],
     // A consumer that has read what it wanted is often closed before the test continues.
     refutedBy: ['isFetchedByOther'],
-    doubtedBy: ['hasRecords'],
+    uncertainIf: ['hasRecords'],
     text: (it) => `every member had left ${it.name} before it could get ${recordsOf(it)}`,
     advice: 'keep the consumer running, and check whether an error has stopped it',
   }),
@@ -189,7 +189,7 @@ export const MISSED_RECORDS: readonly FailedTestRule[] = [
     needs: ['isComplete', 'hasFetched'],
     refutedBy: ['hadLeft'],
     // Without a group, nothing shows that a consumer has been closed on purpose.
-    doubtedBy: [({ group }) => group === null],
+    uncertainIf: [({ group }) => group === null],
     text: (it) =>
       `${it.name} has not fetched ${recordsOf(it)}: it got as far as offset ${it.ownReads.at(-1)?.endOffset} of ${keyOf(it)}`,
     advice:

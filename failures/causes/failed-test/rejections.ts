@@ -72,7 +72,7 @@ export const REJECTIONS: readonly FailedTestRule[] = [
   }),
   row('missing-topic', examineMissingTopics, {
     refutedBy: ['wasReset'],
-    doubtedBy: ['wasDeleted'],
+    uncertainIf: ['wasDeleted'],
     text: (it) =>
       `${it.user} uses the topic ${quote(it.name)}, which ${it.wasDeleted ? 'has been deleted' : 'does not exist'}; the cluster has ${list(it.known.map(quote)) || 'no topics'}`,
     advice: (it, { code }) =>
@@ -91,7 +91,7 @@ export const REJECTIONS: readonly FailedTestRule[] = [
   }),
   row('rejected-record', examineFailedSends, {
     needs: ['hasResponse'],
-    doubtedBy: ['isUnread'],
+    uncertainIf: ['isUnread'],
     text: (it) =>
       `the broker rejected ${records(it.sends)} from ${clientName(it.clientId)} for ${it.topic ? list(it.sends.map(keyOf)) : 'a deleted topic'} with ${it.error}${it.reason && `: ${it.reason}`}`,
     advice: (it) =>

@@ -17,7 +17,7 @@ type InTest<Subject> = Subject & { readonly isComplete: boolean; readonly isWait
 
 interface Definition<Subject> extends Omit<Rule<Subject>, 'cause'> {
   /** If one of these holds, passing tests often show the same, so the cause is only possible. */
-  readonly doubtedBy?: Conditions<Subject>
+  readonly uncertainIf?: Conditions<Subject>
   /** What the cluster saw. It follows "likely cause:". */
   readonly text: (subject: Subject, test: Activity) => string
   readonly advice: string | ((subject: Subject, test: Activity) => string)
@@ -34,7 +34,7 @@ export interface FailedTestFinding extends Pick<Mentions, 'error' | 'reason'> {
   readonly cause: string
   /** The topics and groups that it concerns. */
   readonly names: readonly string[]
-  readonly isDoubtful: boolean
+  readonly isUncertain: boolean
   text(): string
   advice(): string
 }
@@ -45,7 +45,7 @@ export const always = (): boolean => true
 export function row<Subject extends object>(
   cause: string,
   examine: (test: Activity) => Iterable<Subject>,
-  { doubtedBy = [], text, advice, ...conditions }: Definition<InTest<NoInfer<Subject>>>,
+  { uncertainIf = [], text, advice, ...conditions }: Definition<InTest<NoInfer<Subject>>>,
 ): FailedTestRule {
   const findingOf = (subject: InTest<Subject>, test: Activity): FailedTestFinding => {
     const { group, error, reason } = subject as Mentions
@@ -54,7 +54,7 @@ export function row<Subject extends object>(
       error,
       reason,
       names: [...topicsOf([subject as Mentions])].concat(group ?? []),
-      isDoubtful: doubtedBy.some((condition) => holds(condition, subject)),
+      isUncertain: uncertainIf.some((condition) => holds(condition, subject)),
       text: () => text(subject, test),
       advice: () => (typeof advice === 'string' ? advice : advice(subject, test)),
     }

@@ -14,7 +14,7 @@ const REGISTRY_ADVICE: Readonly<Record<number, string>> = {
 export const SERVER_ERRORS: readonly FailedTestRule[] = [
   row('broker-failed', examineOutages, {
     needs: ['isOngoing', 'hasStoppedByItself'],
-    doubtedBy: ['hasInjectedFault'],
+    uncertainIf: ['hasInjectedFault'],
     text: (it) => `broker ${it.broker} stopped by itself: ${it.reason}`,
     advice: (it, { code }) => `remove that cause, then use ${code.startBroker(it.broker)}`,
   }),
@@ -38,7 +38,7 @@ export const SERVER_ERRORS: readonly FailedTestRule[] = [
   row('denied', examineDenials, {
     refutedBy: ['isOptional'],
     // Several users may share a client ID, so a later success does not rule the denial out.
-    doubtedBy: ['isResolved'],
+    uncertainIf: ['isResolved'],
     text: (it) =>
       `${it.principal} was denied ${it.operation} on ${it.resourceType} ${quote(it.resource)} (${it.api} from ${clientName(it.clientId)}): ${it.rule}`,
     advice:
@@ -58,7 +58,7 @@ export const SERVER_ERRORS: readonly FailedTestRule[] = [
   }),
   row('task-failed', examineTasks, {
     refutedBy: ['isOutdated'],
-    doubtedBy: ['isTolerated'],
+    uncertainIf: ['isTolerated'],
     text: (it) =>
       `${typeof it.task === 'number' ? `task ${it.task} of ` : ''}connector ${quote(it.group)} ${it.isTolerated ? 'reported' : 'has failed'}: ${it.reason}`,
     advice: (it) =>

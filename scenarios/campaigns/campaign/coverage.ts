@@ -1,12 +1,12 @@
 import { SEEDED_KINDS } from '../../simulator/swarm/fault-kinds.ts'
 import { invariantCode, INVARIANTS, type Invariant } from '../../simulator/invariants.ts'
-import type { FaultKind } from '../../../failures/faults/index.ts'
+import type { ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 import { PROBES, type EventProbe } from '../../simulator/probes/index.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
 export interface KindCoverage {
-  readonly kind: FaultKind
+  readonly kind: ClusterFaultKind
   /** Seeds in which it fired. */
   readonly seeds: number
   readonly fired: number
@@ -64,7 +64,7 @@ export function expectedInvariants(profiles: ReadonlySet<Profile>): readonly Inv
   })
 }
 
-function kindCoverage(kind: FaultKind, outcomes: readonly SeedOutcome[]): KindCoverage {
+function kindCoverage(kind: ClusterFaultKind, outcomes: readonly SeedOutcome[]): KindCoverage {
   const counts = outcomes.flatMap(({ faults }) => faults[kind] ?? [])
   return {
     kind,

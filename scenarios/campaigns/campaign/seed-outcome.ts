@@ -1,4 +1,4 @@
-import type { FaultKind } from '../../../failures/faults/index.ts'
+import type { ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 import type { RunResult, SimulationVerdict } from '../../simulator/run/run-result.ts'
 
@@ -24,7 +24,7 @@ export interface SeedOutcome {
   readonly traceHash: string | null
   readonly evaluated: Readonly<Record<string, number>>
   readonly probes: Readonly<Record<string, number>>
-  readonly faults: Readonly<Partial<Record<FaultKind, KindCount>>>
+  readonly faults: Readonly<Partial<Record<ClusterFaultKind, KindCount>>>
 }
 
 const BAD: ReadonlySet<SimulationVerdict> = new Set(['fail', 'stuck', 'harness-error'])
@@ -36,7 +36,7 @@ export function isFailure({ verdict }: Pick<SeedOutcome, 'verdict'>): boolean {
 
 export function outcomeOf(result: RunResult, wallMs: number): SeedOutcome {
   const { plan, verdict, invariant, broken, reason, atMs, virtualMs, eventsRun, traceHash } = result
-  const faults: Partial<Record<FaultKind, { fired: number; idle: number }>> = {}
+  const faults: Partial<Record<ClusterFaultKind, { fired: number; idle: number }>> = {}
   for (const { row, isIdle } of result.fired) {
     const count = (faults[row.kind] ??= { fired: 0, idle: 0 })
     if (isIdle) count.idle += 1

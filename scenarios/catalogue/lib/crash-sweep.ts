@@ -1,4 +1,4 @@
-import { faultName, type FaultKind } from '../../../failures/faults/index.ts'
+import { faultName, type ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { runPlan, type RunObserver } from '../../simulator/run/run-plan.ts'
@@ -112,7 +112,7 @@ function crashing(
 function withPrefix(
   result: RunResult,
   events: readonly ObservedEvent[],
-  kind: FaultKind,
+  kind: ClusterFaultKind,
   { node, topic }: CrashSweepOptions,
 ): RunResult {
   const crashMs = crashedAtMs(events, node)

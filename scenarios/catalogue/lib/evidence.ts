@@ -1,6 +1,6 @@
 import type { EntryKind, HistoryEntry } from '../../simulator/history/history.ts'
 import type { Operation } from '../../simulator/history/operation.ts'
-import type { FaultKind } from '../../../failures/faults/index.ts'
+import type { ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
@@ -49,7 +49,7 @@ export function eventsOf({ events }: Evidence, kind: string): readonly ObservedE
 }
 
 /** The faults that had an effect, of one kind or of all. */
-export function appliedFaults({ fired }: Evidence, kind?: FaultKind): readonly FiredFault[] {
+export function appliedFaults({ fired }: Evidence, kind?: ClusterFaultKind): readonly FiredFault[] {
   return fired.filter(({ row, isIdle }) => !isIdle && row.kind === (kind ?? row.kind))
 }
 
@@ -113,7 +113,7 @@ export interface Span {
 }
 
 /** The interval in which all faults of a kind were active, or null if they never overlapped. */
-export function faultOverlap(evidence: Evidence, kind: FaultKind): Span | null {
+export function faultOverlap(evidence: Evidence, kind: ClusterFaultKind): Span | null {
   const faults = appliedFaults(evidence, kind)
   if (faults.length === 0) return null
   const fromMs = Math.max(...faults.map(({ atMs }) => atMs))

@@ -3,7 +3,7 @@ import { createKafkajs } from '../../campaigns/kafkajs/kafkajs-actor.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
-import { faultName, type FaultKind } from '../../../failures/faults/index.ts'
+import { faultName, type ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
 import {
@@ -49,7 +49,7 @@ export interface PlanReport extends PlanVerdict {
   readonly virtualMs: number
   readonly lesson: string
   /** Faults that this mode cannot inject. If there are any, expectations are not checked. */
-  readonly skipped: readonly FaultKind[]
+  readonly skipped: readonly ClusterFaultKind[]
   /** Names the expectations that were not checked, if any, and gives the reason. */
   readonly warning?: string
   readonly expectations: readonly JudgedExpectation[]
@@ -126,7 +126,7 @@ export async function runPlanScenario(
 
 function uncheckedWarning(
   all: readonly JudgedExpectation[],
-  skipped: readonly FaultKind[],
+  skipped: readonly ClusterFaultKind[],
 ): string | undefined {
   const names = all.filter(({ isMet }) => isMet === null).map(({ name }) => displayName(name))
   if (names.length === 0) return undefined

@@ -2,7 +2,7 @@ import {
   FAULT_KINDS,
   findMissingCapability,
   type Capability,
-  type FaultKind,
+  type ClusterFaultKind,
 } from '../../../failures/faults/index.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
@@ -43,7 +43,10 @@ export function capabilitiesOf(faultSupport: FaultSupport): readonly Capability[
 }
 
 /** Returns the plan's fault kinds that cannot be injected, in the order of `FAULT_KINDS`. */
-export function unsupportedFaults(plan: Plan, faultSupport: FaultSupport): readonly FaultKind[] {
+export function unsupportedFaults(
+  plan: Plan,
+  faultSupport: FaultSupport,
+): readonly ClusterFaultKind[] {
   const wanted = new Set(plan.faults.map(({ kind }) => kind))
   const capabilities = capabilitiesOf(faultSupport)
 

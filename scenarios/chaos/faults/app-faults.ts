@@ -4,7 +4,7 @@ import {
   BURST_RECORDS,
   DEFAULT_MS,
   durationMs,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 import type { Instance } from '../app/instance.ts'
@@ -32,7 +32,7 @@ export class AppFaults {
     this.#options = options
   }
 
-  async rebalance(fault: FaultTiming, { held, log }: Firing): Promise<string | null> {
+  async rebalance(fault: FaultTiming, { held, log }: FaultContext): Promise<string | null> {
     const { environment, clock } = this.#options
     if ((await environment.evictMembers()) === 0) return 'no group had members'
     log('injected', "The application's consumers are removed from their group")
@@ -42,14 +42,14 @@ export class AppFaults {
     return null
   }
 
-  async signal(fault: ProcessFault, firing: Firing): Promise<string | null> {
+  async signal(fault: ProcessFault, context: FaultContext): Promise<string | null> {
     if (!(this.#options.app instanceof Supervisor)) return 'the application is not a command'
 
-    const { held } = firing
+    const { held } = context
     const sender =
       held === null ? undefined : await this.#supervisor.tracker.ownerOf(held.clientPort)
     const instance = sender ?? (await this.#findBusiest())
-    if (instance !== undefined && held === null) await this.#load(instance, firing)
+    if (instance !== undefined && held === null) await this.#load(instance, context)
     if (instance?.isAvailable !== true) return 'the application was not running'
 
     if (held !== null && sender === undefined) {
@@ -57,30 +57,30 @@ export class AppFaults {
       this.#options.history.add({ kind: 'untested', message })
     }
 
-    if (fault.fault === 'pause') await this.#pause(instance, fault, firing)
-    else await this.#restart(instance, fault, firing)
+    if (fault.fault === 'pause') await this.#pause(instance, fault, context)
+    else await this.#restart(instance, fault, context)
     return null
   }
 
-  async rollingRestart(fault: ProcessFault, firing: Firing): Promise<string | null> {
+  async rollingRestart(fault: ProcessFault, context: FaultContext): Promise<string | null> {
     const { catchUp } = this.#options
     const supervisor = this.#supervisor
     if (supervisor.instances.length < 2) return 'it requires --instances 2 or more'
     for (const instance of [...supervisor.instances]) {
-      await this.#load(instance, firing)
+      await this.#load(instance, context)
       if (!instance.isAvailable) continue
-      await this.#restart(instance, fault, firing)
+      await this.#restart(instance, fault, context)
       // Restarting the next instance could repair the stall.
       if (await catchUp?.wait()) break
     }
     return null
   }
 
-  async scaleOut({ log }: Firing): Promise<string | null> {
+  async scaleOut({ log }: FaultContext): Promise<string | null> {
     const { scenario, clock } = this.#options
     const supervisor = this.#supervisor
-    const obstacle = this.#findScalingObstacle()
-    if (obstacle !== null) return obstacle
+    const skipReason = this.#findScalingSkipReason()
+    if (skipReason !== null) return skipReason
     const instance = await supervisor.add()
     instance.isExtra = instance.isOnTrial = instance.isClaimed = true
     if (!(await supervisor.waitFor(instance, () => supervisor.tracker.isReady(instance)))) {
@@ -96,7 +96,7 @@ export class AppFaults {
     return null
   }
 
-  async scaleIn(firing: Firing): Promise<string | null> {
+  async scaleIn(context: FaultContext): Promise<string | null> {
     const { history } = this.#options
     const supervisor = this.#supervisor
     const instance = this.#extra
@@ -107,9 +107,9 @@ export class AppFaults {
       history.add({ kind: 'warning', message })
       return instance.removal
     }
-    await this.#load(instance, firing)
+    await this.#load(instance, context)
     instance.isClaimed = true
-    firing.log('injected', `Instance ${instance.number} gets SIGTERM, and is removed`)
+    context.log('injected', `Instance ${instance.number} gets SIGTERM, and is removed`)
     await supervisor.remove(instance, this.#graceMs(), 'the application was scaled in')
     return null
   }
@@ -151,7 +151,7 @@ export class AppFaults {
   }
 
   /** Unless the user asks for instances, an application that looks like a singleton runs alone. */
-  #findScalingObstacle(): string | null {
+  #findScalingSkipReason(): string | null {
     const { scenario, outputs, traffic } = this.#options
     const supervisor = this.#supervisor
     const instances = commandOf(scenario)?.instances
@@ -169,7 +169,7 @@ export class AppFaults {
   }
 
   /** Gives the application records to work on when the signal arrives. */
-  async #load(instance: Instance, { witness }: Firing): Promise<void> {
+  async #load(instance: Instance, { witness }: FaultContext): Promise<void> {
     const { source, progress, clock, scenario } = this.#options
     const supervisor = this.#supervisor
     if (source === null || !isInline(scenario)) return
@@ -198,7 +198,11 @@ export class AppFaults {
     witness(records)
   }
 
-  async #pause(instance: Instance, fault: ProcessFault, { held, log }: Firing): Promise<void> {
+  async #pause(
+    instance: Instance,
+    fault: ProcessFault,
+    { held, log }: FaultContext,
+  ): Promise<void> {
     const { environment, clock, catchUp } = this.#options
     const supervisor = this.#supervisor
     const name = supervisor.nameOf(instance)
@@ -222,7 +226,11 @@ export class AppFaults {
     instance.isClaimed = false
   }
 
-  async #restart(instance: Instance, fault: ProcessFault, { held, log }: Firing): Promise<void> {
+  async #restart(
+    instance: Instance,
+    fault: ProcessFault,
+    { held, log }: FaultContext,
+  ): Promise<void> {
     const { traffic, clock, timeoutMs } = this.#options
     const stopMs = fault.kind === undefined ? timeoutMs : this.#graceMs()
     const graceMs = fault.fault === 'kill' ? 0 : stopMs

@@ -19,7 +19,7 @@ import { CODECS } from './fault-kinds.ts'
 import {
   TRIGGER_TIMEOUT_MS,
   warnOfDefect,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 import {
@@ -30,7 +30,7 @@ import {
   writeTransactions,
 } from './input-transactions.ts'
 import { restartApp } from './restart-app.ts'
-import { awaitDeletable, deleteThrough, findDeletionObstacle } from './topic-faults.ts'
+import { awaitDeletable, deleteThrough, findDeletionSkipReason } from './topic-faults.ts'
 import { lacksGracefulStop, NO_SIGTERM } from './platform-limits.ts'
 
 const BACKLOG_RECORDS = 3000
@@ -55,21 +55,21 @@ export class BatchFaults {
 
   async backlog(
     { records = BACKLOG_RECORDS, interrupt }: BacklogFault,
-    firing: Firing,
+    context: FaultContext,
   ): Promise<string | null> {
     if (feedOf(this.#options).isFinite) return 'the input is a fixed list of records'
 
-    firing.held?.release()
+    context.held?.release()
     if (interrupt === undefined || this.#capacity === undefined)
-      await this.#growBacklog(records, firing)
+      await this.#growBacklog(records, context)
     if (interrupt === undefined || this.#options.catchUp?.stall !== null) return null
 
     const count = Math.min(records, Math.ceil((this.#capacity ?? 0) / 3))
-    await this.#interrupt(interrupt, await this.#writeBacklog(count, firing), firing)
+    await this.#interrupt(interrupt, await this.#writeBacklog(count, context), context)
     return null
   }
 
-  async transactions(fault: TransactionFault, firing: Firing): Promise<string | null> {
+  async transactions(fault: TransactionFault, context: FaultContext): Promise<string | null> {
     const { lenient = false, transactions = fault.aborts === true ? MIXED : COMMITTED } = fault
     const aborts = transactions.some(({ end }) => end === 'abort')
     const options = this.#options
@@ -88,15 +88,15 @@ export class BatchFaults {
     if (!interleaved && fault.interleaved === undefined)
       options.history.add({ kind: 'untested', message: UNTESTED_OVERLAP })
 
-    firing.held?.release()
+    context.held?.release()
     await writeTransactions({
       feed,
       clock: options.clock,
       transactions,
       interleaved,
-      number: firing.number,
-      witness: firing.witness,
-      report: (text) => firing.log('injected', text),
+      number: context.number,
+      witness: context.witness,
+      report: (text) => context.log('injected', text),
       fetches: {
         whileLagging: (log, change) => whileLagging(options, log, change),
         limitToOneBatch: () => shortenFetches(options, ([first]) => first),
@@ -108,25 +108,25 @@ export class BatchFaults {
 
   async compress(
     { codecs: declared = [], interrupt }: CompressionFault,
-    firing: Firing,
+    context: FaultContext,
   ): Promise<string | null> {
     const options = this.#options
     const feed = feedOf(options)
     const { codecs } = options.environment.clients
     if (feed.allow(1) === 0) return NO_INPUT_LEFT
 
-    firing.held?.release()
+    context.held?.release()
     for (const codec of declared) codecs.add(codec)
     if (codecs.size === 0) {
       // Records that the application cannot read must be deleted, and its consumer restarted.
       if (
         commandOf(options.scenario) === null ||
         feed.isFinite ||
-        findDeletionObstacle(options) !== null
+        findDeletionSkipReason(options) !== null
       ) {
         return 'no codec is known to be in use; name one with --input-compression'
       }
-      await feed.withLog((log) => this.#probeGzip(log, firing))
+      await feed.withLog((log) => this.#probeGzip(log, context))
     }
 
     const unused = CODECS.filter((codec) => !codecs.has(codec))
@@ -137,27 +137,27 @@ export class BatchFaults {
 
     for (const codec of codecs) {
       const items = await feed.withLog((log) => {
-        firing.witness(0)
-        firing.log('injected', `Input is written in batches that are compressed with ${codec}`)
+        context.witness(0)
+        context.log('injected', `Input is written in batches that are compressed with ${codec}`)
         return log.append(
           feed.allow(COMPRESSED_RECORDS),
           log.openProducer({ 'compression.type': codec }),
         )
       })
-      firing.witness(items.length)
-      if (interrupt !== undefined) await this.#interrupt(interrupt, items, firing)
+      context.witness(items.length)
+      if (interrupt !== undefined) await this.#interrupt(interrupt, items, context)
     }
     return null
   }
 
   /** Nearly every client has gzip, but one that lacks it must not fail the run. */
-  async #probeGzip(log: InputLog, firing: Firing): Promise<void> {
+  async #probeGzip(log: InputLog, context: FaultContext): Promise<void> {
     const options = this.#options
     const { environment, history, progress } = options
     await awaitDeletable(options, log)
 
-    firing.witness(log.records.partitions)
-    firing.log('injected', 'A few records show whether the application can read gzip')
+    context.witness(log.records.partitions)
+    context.log('injected', 'A few records show whether the application can read gzip')
     const items = await log.append(
       log.records.partitions,
       log.openProducer({ 'compression.type': 'gzip' }),
@@ -171,11 +171,11 @@ export class BatchFaults {
       'The application did not process gzip batches in time, so they were deleted; its client may lack that codec'
     history.add({ kind: 'warning', message })
     await deleteThrough(options, items)
-    await restartApp(options, 'stop', firing)
+    await restartApp(options, 'stop', context)
   }
 
   /** Each backlog shows how large the next may be. */
-  async #growBacklog(wanted: number, firing: Firing): Promise<void> {
+  async #growBacklog(wanted: number, context: FaultContext): Promise<void> {
     const { clock, history } = this.#options
     let count = Math.min(wanted, FIRST_BACKLOG_RECORDS)
 
@@ -187,9 +187,9 @@ export class BatchFaults {
           .map((end) => end - 1)
           .at(-1),
       )
-      await this.#writeBacklog(count, firing)
+      await this.#writeBacklog(count, context)
       const startedMs = clock.nowMs()
-      const hasCaughtUp = await catchUpUnder(this.#options, firing, partial)
+      const hasCaughtUp = await catchUpUnder(this.#options, context, partial)
 
       this.#capacity = Math.ceil((count * BACKLOG_MS) / Math.max(1, clock.nowMs() - startedMs))
       if (!hasCaughtUp || count === wanted) return
@@ -205,7 +205,7 @@ export class BatchFaults {
     history.add({ kind: 'untested', message })
   }
 
-  #writeBacklog(count: number, firing: Firing): Promise<readonly Item[]> {
+  #writeBacklog(count: number, context: FaultContext): Promise<readonly Item[]> {
     const options = this.#options
     const feed = feedOf(options)
     const [codec = 'none'] = options.environment.clients.codecs
@@ -216,8 +216,8 @@ export class BatchFaults {
         const items = await log.send(records, log.openProducer({ 'compression.type': codec }))
         log.items.push(...items)
 
-        firing.witness(items.length)
-        firing.log('injected', `The application has a backlog of ${items.length} records`)
+        context.witness(items.length)
+        context.log('injected', `The application has a backlog of ${items.length} records`)
         return items
       }),
     )
@@ -227,11 +227,11 @@ export class BatchFaults {
   async #interrupt(
     how: NonNullable<BacklogFault['interrupt']>,
     items: readonly Item[],
-    firing: Firing,
+    context: FaultContext,
   ): Promise<void> {
     const { clock, progress, outputs } = this.#options
     if (how === 'stop' && lacksGracefulStop(this.#options.scenario)) {
-      const message = `the stop in the middle of fault ${firing.number}, because ${NO_SIGTERM}`
+      const message = `the stop in the middle of fault ${context.number}, because ${NO_SIGTERM}`
       return this.#options.history.add({ kind: 'untested', message })
     }
 
@@ -247,8 +247,8 @@ export class BatchFaults {
 
     // A restart would hide that the application cannot read them.
     if (!hasBegun() && (await this.#options.catchUp?.wait()) !== null) return
-    if (how === 'rebalance') await this.#app.rebalance({ kind: how }, firing)
-    else await restartApp(this.#options, how, firing)
+    if (how === 'rebalance') await this.#app.rebalance({ kind: how }, context)
+    else await restartApp(this.#options, how, context)
   }
 
   /** Whether the application uses transactions itself, or asks not to see aborted records. */

@@ -4,17 +4,20 @@ import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts
 import type { FaultTiming } from '../scenario.ts'
 import { injectShared } from './cluster-faults.ts'
 import type { Injectors } from './definitions/definition.ts'
-import { DEFAULT_MS, durationMs, type Firing } from './fault-context.ts'
+import { DEFAULT_MS, durationMs, type FaultContext } from './fault-context.ts'
 import { demote } from './replica-sizes.ts'
 
 const HANDOVER_MS = 400
 
-export async function restartBrokers(firing: Firing, injectors: Injectors): Promise<string | null> {
-  firing.held?.release()
+export async function restartBrokers(
+  context: FaultContext,
+  injectors: Injectors,
+): Promise<string | null> {
+  context.held?.release()
 
   let missed: string | null = null
   for (const { id } of injectors.options.environment.cluster.brokers) {
-    missed = await stopGently(id, 0, firing, injectors)
+    missed = await stopGently(id, 0, context, injectors)
   }
   return missed
 }
@@ -22,7 +25,7 @@ export async function restartBrokers(firing: Firing, injectors: Injectors): Prom
 /** Stopping two of three brokers would also stop the controllers and the commits. */
 export async function shrinkIsr(
   fault: FaultTiming,
-  firing: Firing,
+  context: FaultContext,
   injectors: Injectors,
 ): Promise<string | null> {
   const { environment, traffic } = injectors.options
@@ -42,15 +45,15 @@ export async function shrinkIsr(
     await set(`${replicas.length}`)
     undo.push(() => set(before?.value ?? '1'))
   }
-  firing.held?.release()
+  context.held?.release()
 
-  const log: Firing['log'] = (step, text, broker) => {
+  const log: FaultContext['log'] = (step, text, broker) => {
     const effect =
       step === 'injected' ? ', which leaves fewer replicas than min.insync.replicas' : ''
-    firing.log(step, text + effect, broker)
+    context.log(step, text + effect, broker)
   }
   const downMs = durationMs(fault, DEFAULT_MS)
-  const missed = await stopGently(replicas.at(-1) ?? 0, downMs, { ...firing, log }, injectors)
+  const missed = await stopGently(replicas.at(-1) ?? 0, downMs, { ...context, log }, injectors)
 
   for (const restore of undo) await restore()
   return missed
@@ -60,7 +63,7 @@ export async function shrinkIsr(
 async function stopGently(
   id: number,
   downMs: number,
-  firing: Firing,
+  context: FaultContext,
   injectors: Injectors,
 ): Promise<string | null> {
   const { environment, clock } = injectors.options
@@ -69,7 +72,7 @@ async function stopGently(
 
   return injectShared(
     { fault: 'stop', target: id, for: downMs },
-    { ...firing, held: null },
+    { ...context, held: null },
     injectors,
   )
 }

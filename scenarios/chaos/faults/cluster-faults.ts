@@ -19,7 +19,7 @@ import {
   resultOf,
   toPromise,
   type Effect,
-  type FaultKind,
+  type ClusterFaultKind,
   type FaultObserver,
   type FaultRequest,
 } from '../../../failures/faults/index.ts'
@@ -36,9 +36,9 @@ import { formatMs } from '../format-ms.ts'
 import { quote } from '../record-id.ts'
 import { inputOf, isInline, requestsOf } from '../scenario-fields.ts'
 import type { FaultTiming, NetworkFault, ProcessFault, Scenario } from '../scenario.ts'
-import type { FaultDefinition, Injectors } from './definitions/definition.ts'
+import type { ScenarioFaultDefinition, Injectors } from './definitions/definition.ts'
 import { NO_EVICTION } from './definitions/processes.ts'
-import { DEFAULT_MS, durationMs, type BrokerLog, type Firing } from './fault-context.ts'
+import { DEFAULT_MS, durationMs, type BrokerLog, type FaultContext } from './fault-context.ts'
 import { runMaintenance } from './maintenance.ts'
 import { defaultTopicOf } from './topic-destruction.ts'
 import { NO_SIGSTOP } from './platform-limits.ts'
@@ -53,26 +53,26 @@ const DISK_HIT_MS = 10_000
 const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
 const CUT_OFF = { ...PEERS, all: 'the clients and the other brokers' }
 /** These are logged before they apply, so that the witness counts what the broker has in flight. */
-const PROCESS_TEXTS: Readonly<Partial<Record<FaultKind, readonly [string, string]>>> = {
+const PROCESS_TEXTS: Readonly<Partial<Record<ClusterFaultKind, readonly [string, string]>>> = {
   crash: ['is killed', 'restarts'],
   shutdown: ['shuts down', 'restarts'],
   pause: ['is paused', 'resumes'],
 }
-const SUBSTITUTES: Readonly<Partial<Record<FaultKind, string>>> = {
+const SUBSTITUTES: Readonly<Partial<Record<ClusterFaultKind, string>>> = {
   'power-cut': '`kill` with `unreplicated: true`',
   'client-crash': "`kill` with `target: 'app'`",
   'client-pause': "`pause` with `target: 'app'`",
 }
 
 /** What scenario files and `--faults` add to a shared definition. */
-const ADDITIONS: Readonly<Partial<Record<FaultKind, Partial<FaultDefinition>>>> = {
+const ADDITIONS: Readonly<Partial<Record<ClusterFaultKind, Partial<ScenarioFaultDefinition>>>> = {
   crash: {
     kinds: ['leader-loss', 'coordinator-loss'],
     params: { unreplicated: v.optional(boolean) },
   },
   pause: {
     params: NO_EVICTION,
-    findWindowsObstacle: (_, scenario) => (isInline(scenario) ? null : NO_SIGSTOP),
+    findWindowsLimitation: (_, scenario) => (isInline(scenario) ? null : NO_SIGSTOP),
   },
   cut: { kinds: ['network-partition'], params: { peers: v.optional(oneOf(Object.keys(PEERS))) } },
   'bit-flip': {
@@ -87,7 +87,7 @@ interface SharedFault
   readonly params?: Readonly<Record<string, unknown>>
 }
 
-export const CLUSTER_FAULTS: readonly FaultDefinition[] = [
+export const CLUSTER_FAULTS: readonly ScenarioFaultDefinition[] = [
   { ...defineShared('crash'), when: { unreplicated: true }, kinds: [], witness: 'unreplicated' },
   ...FAULT_KINDS.filter((kind) => !findMissingCapability(kind, FIXTURE_CAPABILITIES)).map(
     defineShared,
@@ -104,7 +104,7 @@ export function explainMissingFault(name: unknown): string | null {
   return `scenario files lack the fault "${faultName(kind)}", because ${describeLack(missing)}; use ${instead}`
 }
 
-function defineShared(kind: FaultKind): FaultDefinition {
+function defineShared(kind: ClusterFaultKind): ScenarioFaultDefinition {
   const { effect, targets, isJoint, lasts, witness, params = {} } = FAULTS[kind]
   const isTarget = (value: unknown): boolean =>
     isBrokerTarget(value) || (isJoint === true && value === 'all')
@@ -130,7 +130,7 @@ function defineShared(kind: FaultKind): FaultDefinition {
     },
     findProblem: (fault, scenario) => findTargetProblem(fault as SharedFault, scenario),
     describe: (fault) => describeShared(fault as SharedFault),
-    inject: (fault, firing, injectors) => injectShared(fault as SharedFault, firing, injectors),
+    inject: (fault, context, injectors) => injectShared(fault as SharedFault, context, injectors),
   }
 }
 
@@ -189,13 +189,13 @@ function isForBrokers({ kind }: FaultRequest): boolean {
 /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
 export async function injectShared(
   fault: SharedFault,
-  firing: Firing,
+  context: FaultContext,
   injectors: Injectors,
 ): Promise<string | null> {
   const { options, cluster, busyBrokers } = injectors
   const { environment, clock, timeoutMs } = options
   const isForTopic = FAULTS[requestOf(fault).kind].targets === 'topic'
-  const request = requestOf(fault, isForTopic ? defaultTopicOf(options) : firing.held?.broker)
+  const request = requestOf(fault, isForTopic ? defaultTopicOf(options) : context.held?.broker)
 
   const [targets] = await toPromise(resolveFault(cluster, request))
   if (targets === undefined) return `no broker matched ${JSON.stringify(fault.target ?? -1)}`
@@ -208,9 +208,9 @@ export async function injectShared(
 
   for (const id of ids) busyBrokers.add(id)
   const apply = (observer?: FaultObserver): Promise<string | null> =>
-    applyAndUndo(fault, request, targets, { ...firing, observer }, injectors)
+    applyAndUndo(fault, request, targets, { ...context, observer }, injectors)
   const missed = await (isMaintenance(request.kind)
-    ? runMaintenance(request, firing, options, apply)
+    ? runMaintenance(request, context, options, apply)
     : apply())
   for (const id of ids) busyBrokers.delete(id)
 
@@ -223,7 +223,7 @@ async function applyAndUndo(
   fault: SharedFault,
   request: FaultRequest,
   targets: readonly string[],
-  { held, log: logText, observer: own }: Firing & { readonly observer?: FaultObserver },
+  { held, log: logText, observer: own }: FaultContext & { readonly observer?: FaultObserver },
   { options, cluster, busyBrokers }: Injectors,
 ): Promise<string | null> {
   const { environment, clock } = options

@@ -12,7 +12,7 @@ import {
   BURST_RECORDS,
   TRIGGER_TIMEOUT_MS,
   warnOfDefect,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 import { SASL_SESSION_MS } from '../limits.ts'
@@ -26,15 +26,18 @@ const SOCKET_TIMEOUT_MS = 65_000
 const POLL_MS = 100
 
 /** A load balancer that has forgotten a connection resets it at its next use. */
-export async function resetIdle(options: InjectorOptions, firing: Firing): Promise<string | null> {
+export async function resetIdle(
+  options: InjectorOptions,
+  context: FaultContext,
+): Promise<string | null> {
   const { environment, clock, catchUp } = options
-  const idle = await findIdle(options, firing)
+  const idle = await findIdle(options, context)
   const { size } = idle
 
   const observer = environment.cluster.observe({
     onRequest: (request) => {
       if (!idle.delete(connectionOf(request))) return undefined
-      firing.log(
+      context.log(
         'injected',
         `An idle connection to broker ${request.broker} is reset at its next ${request.api} request`,
       )
@@ -53,7 +56,7 @@ export async function resetIdle(options: InjectorOptions, firing: Firing): Promi
 export async function dropIdle(
   options: InjectorOptions,
   fault: IdleDropFault,
-  firing: Firing,
+  context: FaultContext,
 ): Promise<string | null> {
   const { environment, clock, history } = options
   const { cluster, clients, appIds: clientId } = environment
@@ -73,7 +76,7 @@ export async function dropIdle(
     return "it waits for the producer's request timeout; --faults idle-drop tests it"
   }
 
-  const idle = await findIdle(options, firing)
+  const idle = await findIdle(options, context)
   const closed = Promise.withResolvers<'drop'>()
   let lost: readonly string[] = []
   const observer = cluster.observe({
@@ -85,7 +88,7 @@ export async function dropIdle(
       if (lost.length > 0 || !idle.has(connectionOf(request))) return undefined
 
       lost = partitions
-      firing.log(
+      context.log(
         'injected',
         `An idle connection to broker ${request.broker} was dropped silently, so a Produce request gets no response`,
       )
@@ -102,7 +105,7 @@ export async function dropIdle(
   // If the client keeps waiting, so does the connection, and the run finds the stall.
   const limitMs = Math.min(2 * SOCKET_TIMEOUT_MS, Math.max(SOCKET_TIMEOUT_MS, producer.timeoutMs))
   const hasRecovered = (await clock.within(limitMs, closed.promise)) !== undefined
-  if (hasRecovered) firing.log('undone', 'The producer uses another connection')
+  if (hasRecovered) context.log('undone', 'The producer uses another connection')
   else if (producer.timeoutMs > limitMs) closed.resolve('drop')
   return null
 }
@@ -110,7 +113,7 @@ export async function dropIdle(
 /** The cluster of a run with this fault has short SASL sessions, and the fault waits for one to end. */
 export async function awaitReauthentication(
   { scenario, environment, clock, source }: InjectorOptions,
-  firing: Firing,
+  context: FaultContext,
 ): Promise<string | null> {
   if (!hasSasl(scenario)) return 'the cluster has no SASL; --user NAME:PASSWORD enables it'
 
@@ -119,18 +122,18 @@ export async function awaitReauthentication(
     kinds.some((kind) => environment.cluster.events({ kind }).length > 0)
   const limitMs = 2 * SASL_SESSION_MS
 
-  firing.held?.release()
+  context.held?.release()
   if (!(await clock.until(limitMs, hasEnded, POLL_MS)))
     return `no SASL session ended within ${formatMs(limitMs)}`
 
-  firing.log('injected', 'SASL sessions expire, and the clients must authenticate again')
+  context.log('injected', 'SASL sessions expire, and the clients must authenticate again')
   await source?.burst(BURST_RECORDS)
   await clock.sleep(USE_MS)
   return null
 }
 
 /** Pauses the input, and returns the connections that have had no request in that time. */
-function findIdle(options: InjectorOptions, { held }: Firing): Promise<Set<string>> {
+function findIdle(options: InjectorOptions, { held }: FaultContext): Promise<Set<string>> {
   const { requests } = options.environment.clients
   held?.release()
   // A workload cannot be paused, but its connections can break in the same way.

@@ -5,7 +5,7 @@ import { shortenResponse, type LengthChoice } from '../../../src/wire/shorten-fe
 import type { InputFeed } from '../input/input-feed.ts'
 import type { InputLog } from '../input/input-log.ts'
 import type { Item } from '../record-id.ts'
-import type { Firing, InjectorOptions } from './fault-context.ts'
+import type { FaultContext, InjectorOptions } from './fault-context.ts'
 
 /** Longer than the usual `fetch.max.wait.ms`. */
 const WAITING_FETCH_MS = 1000
@@ -65,7 +65,7 @@ export function awaitProgress(
  */
 export async function catchUpUnder(
   { catchUp, completion, clock, history }: InjectorOptions,
-  firing: Firing,
+  context: FaultContext,
   effect: { remove(): void },
 ): Promise<boolean> {
   const stall = await catchUp?.wait()
@@ -73,7 +73,7 @@ export async function catchUpUnder(
   // An overlapping fault may explain the stall, and can make the output unreadable.
   const sinceMs = clock.nowMs() - (stall?.quietMs ?? 0)
   const isAlone = history.reports
-    .filter(({ number, firedMs }) => number !== firing.number && firedMs !== null)
+    .filter(({ number, firedMs }) => number !== context.number && firedMs !== null)
     .every(({ endedMs }) => (endedMs ?? Infinity) <= sinceMs)
   if (stall && isAlone) await completion?.recordStall(stall.quietMs, stall.silent)
 

@@ -42,8 +42,8 @@ export interface InjectorOptions {
   readonly timeoutMs: number
 }
 
-/** One firing of a fault. */
-export interface Firing {
+/** One context of a fault. */
+export interface FaultContext {
   readonly number: number
   readonly held: HeldRequest | null
   /** Reports an action. The first call marks the fault as fired. */
@@ -52,7 +52,7 @@ export interface Firing {
   readonly witness: (records: number) => void
 }
 
-/** Like `Firing.log`, for a text that continues "Broker 2". */
+/** Like `FaultContext.log`, for a text that continues "Broker 2". */
 export type BrokerLog = (step: FaultStep, text: string) => void
 
 export function durationMs(fault: FaultTiming, defaultMs: number): number {

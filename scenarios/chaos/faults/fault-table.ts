@@ -2,41 +2,41 @@
 import { present } from '../../../src/base/assert.ts'
 import type { Scenario, ScheduledFault } from '../scenario.ts'
 import { CLUSTER_FAULTS } from './cluster-faults.ts'
-import type { Capability } from './definitions/capabilities.ts'
+import type { ScenarioCapability } from './definitions/capabilities.ts'
 import { CUSTOM_FAULT } from './definitions/custom.ts'
-import type { FaultDefinition } from './definitions/definition.ts'
+import type { ScenarioFaultDefinition } from './definitions/definition.ts'
 import { INPUT_FAULTS } from './definitions/input.ts'
 import { PROCESS_FAULTS } from './definitions/processes.ts'
 import { REQUEST_FAULTS } from './definitions/requests.ts'
 
 /** The faults that act on an application, its requests or its input, which plans do not have. */
-export const APPLICATION_FAULTS: readonly FaultDefinition[] = [
+export const APPLICATION_FAULTS: readonly ScenarioFaultDefinition[] = [
   ...PROCESS_FAULTS,
   ...REQUEST_FAULTS,
   ...INPUT_FAULTS,
 ]
 
 /** The first definition that matches a fault applies. */
-export const SCENARIO_FAULTS: readonly FaultDefinition[] = [
+export const SCENARIO_FAULTS: readonly ScenarioFaultDefinition[] = [
   ...APPLICATION_FAULTS,
   ...CLUSTER_FAULTS,
 ]
 
 /** Accepts a fault that has not been validated yet. */
-export function findDefinition(fault: object): FaultDefinition | undefined {
+export function findDefinition(fault: object): ScenarioFaultDefinition | undefined {
   const name: unknown = Reflect.get(fault, 'fault')
   if (typeof name === 'function') return CUSTOM_FAULT
 
-  const isSelected = ({ when = {} }: FaultDefinition): boolean =>
+  const isSelected = ({ when = {} }: ScenarioFaultDefinition): boolean =>
     Object.entries(when).every(([field, value]) => Reflect.get(fault, field) === value)
   return SCENARIO_FAULTS.find((each) => each.name === name && isSelected(each))
 }
 
-export function definitionOf(fault: ScheduledFault): FaultDefinition {
+export function definitionOf(fault: ScheduledFault): ScenarioFaultDefinition {
   return present(findDefinition(fault), 'the definition of the fault')
 }
 
-export function needsOf(fault: ScheduledFault): readonly Capability[] {
+export function needsOf(fault: ScheduledFault): readonly ScenarioCapability[] {
   const definition = definitionOf(fault)
   return [...definition.needs, ...(definition.alsoNeeds?.(fault) ?? [])]
 }
@@ -47,7 +47,7 @@ export function actsOnApp(fault: ScheduledFault): boolean {
 }
 
 /** Windows keeps such a fault in a schedule, so that a `Rerun` line selects the same faults everywhere. */
-export function findPlatformObstacle(scenario: Scenario, fault: ScheduledFault): string | null {
+export function findPlatformLimitation(scenario: Scenario, fault: ScheduledFault): string | null {
   if (process.platform !== 'win32') return null
-  return definitionOf(fault).findWindowsObstacle?.(fault, scenario) ?? null
+  return definitionOf(fault).findWindowsLimitation?.(fault, scenario) ?? null
 }

@@ -1,6 +1,6 @@
 // Kills the application at the worst moment: when it has given up a record that has no output yet. A
 // correct application has no such moment, so this fault costs it no time.
-import type { Firing, InjectorOptions } from './fault-context.ts'
+import type { FaultContext, InjectorOptions } from './fault-context.ts'
 import { quote, type Item } from '../record-id.ts'
 
 const MAX_STALLS = 5
@@ -18,7 +18,7 @@ const STALL_MS = 1200
  */
 export async function killIfAhead(
   { source, progress, clock, outputs, traffic, app }: InjectorOptions,
-  firing: Firing,
+  context: FaultContext,
   {
     until,
     onKilled,
@@ -73,7 +73,7 @@ export async function killIfAhead(
       const verb = record.partition < 0 ? 'accepted' : 'committed'
       const reason = `, because it has ${verb} record ${quote(target.inputId(record) ?? '')} before its output was stored`
       const whileDown = (): void => traffic.dropHeld()
-      const killed = app.restart({ graceMs: 0, log: firing.log, reason, whileDown })
+      const killed = app.restart({ graceMs: 0, log: context.log, reason, whileDown })
       const records = findAhead().length
       // The new process must not find its writes stalled, and the old one's are dropped when it has ended.
       resume?.('new')

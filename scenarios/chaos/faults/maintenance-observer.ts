@@ -7,7 +7,7 @@ import {
   type FaultObserver,
   type Steps,
 } from '../../../failures/faults/index.ts'
-import { BURST_RECORDS, type Firing, type InjectorOptions } from './fault-context.ts'
+import { BURST_RECORDS, type FaultContext, type InjectorOptions } from './fault-context.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { prepareDestruction, type Destruction } from './topic-destruction.ts'
@@ -20,12 +20,12 @@ const NEW_PASSWORD =
 /** The caller must call `close` when the fault has ended or failed. */
 export class MaintenanceObserver implements FaultObserver {
   readonly #options: InjectorOptions
-  readonly #firing: Firing
+  readonly #context: FaultContext
   #destruction: Destruction | undefined
 
-  constructor(options: InjectorOptions, firing: Firing) {
+  constructor(options: InjectorOptions, context: FaultContext) {
     this.#options = options
-    this.#firing = firing
+    this.#context = context
   }
 
   report(text: string, change?: FaultStep): Steps {
@@ -67,13 +67,13 @@ export class MaintenanceObserver implements FaultObserver {
 
     if (change?.kind === 'destroying') await this.#prepareDestruction(change.topic)
     if (change?.kind === 'moved') options.history.add(change)
-    this.#firing.log('injected', text)
+    this.#context.log('injected', text)
 
     if (change?.kind === 'destroyed') await this.#destruction?.conclude()
     if (change?.kind === 'password') {
-      const log: Firing['log'] = (step, line) =>
-        this.#firing.log(step, step === 'undone' ? line + NEW_PASSWORD : line)
-      await restartApp(options, 'stop', { ...this.#firing, log }, () => options.app.renewLogin?.())
+      const log: FaultContext['log'] = (step, line) =>
+        this.#context.log(step, step === 'undone' ? line + NEW_PASSWORD : line)
+      await restartApp(options, 'stop', { ...this.#context, log }, () => options.app.renewLogin?.())
     }
   }
 }

@@ -11,10 +11,10 @@ import {
 import { isSamePartition, type FetchEntry } from '../../../failures/history/journal/index.ts'
 import { eventsOf } from '../history/history.ts'
 import { commandOf, isInline } from '../scenario-fields.ts'
-import { BURST_RECORDS, type Firing, type InjectorOptions } from './fault-context.ts'
+import { BURST_RECORDS, type FaultContext, type InjectorOptions } from './fault-context.ts'
 import { MaintenanceObserver } from './maintenance-observer.ts'
 import { demote, saveLeaders } from './replica-sizes.ts'
-import { findDestructionObstacle } from './topic-destruction.ts'
+import { findDestructionSkipReason } from './topic-destruction.ts'
 
 export const NO_FOLLOWER_FETCH =
   'no consumer fetched from a follower; set client.rack to the value of KAFKA_CLIENT_RACK'
@@ -28,15 +28,15 @@ const FOLLOWER_FETCH_MS = 3000
 /** Resolves when `apply` has, with null or with the reason why the fault did not apply. */
 export async function runMaintenance(
   request: FaultRequest,
-  firing: Firing,
+  context: FaultContext,
   options: InjectorOptions,
   apply: (observer: FaultObserver) => Promise<string | null>,
 ): Promise<string | null> {
-  firing.held?.release()
-  const obstacle = await findObstacle(request, options)
-  if (obstacle !== null) return obstacle
+  context.held?.release()
+  const skipReason = await findSkipReason(request, options)
+  if (skipReason !== null) return skipReason
 
-  const observer = new MaintenanceObserver(options, firing)
+  const observer = new MaintenanceObserver(options, context)
   try {
     return await apply(observer)
   } finally {
@@ -44,7 +44,7 @@ export async function runMaintenance(
   }
 }
 
-async function findObstacle(
+async function findSkipReason(
   request: FaultRequest,
   options: InjectorOptions,
 ): Promise<string | null> {
@@ -67,7 +67,7 @@ async function findObstacle(
     return NO_FOLLOWER_FETCH
   }
 
-  return targets === 'topic' ? findDestructionObstacle(options, faultTopic(request)) : null
+  return targets === 'topic' ? findDestructionSkipReason(options, faultTopic(request)) : null
 }
 
 /** The application is in the rack of the first broker, which therefore must not be the leader. */

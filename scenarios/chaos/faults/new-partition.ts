@@ -8,7 +8,7 @@ import { quote } from '../record-id.ts'
 import { commandOf } from '../scenario-fields.ts'
 import { interpretOnce } from '../watch/observed-facts.ts'
 import { awaitProgress, feedOf } from './consumer-lag.ts'
-import type { Firing, InjectorOptions } from './fault-context.ts'
+import type { FaultContext, InjectorOptions } from './fault-context.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { lacksGracefulStop } from './platform-limits.ts'
@@ -18,7 +18,7 @@ const NOTICE_MS = 3000
 /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
 export async function addPartition(
   options: InjectorOptions,
-  firing: Firing,
+  context: FaultContext,
 ): Promise<string | null> {
   const { scenario, environment, history } = options
   const { cluster } = environment
@@ -28,9 +28,9 @@ export async function addPartition(
   const members = (await environment.members()).filter(
     ({ protocolType }) => protocolType === 'consumer',
   )
-  const obstacle =
-    members.length === 0 ? 'the application is not in a consumer group' : findObstacle(options)
-  if (obstacle !== null) return obstacle
+  const skipReason =
+    members.length === 0 ? 'the application is not in a consumer group' : findSkipReason(options)
+  if (skipReason !== null) return skipReason
 
   const informed = new Set<string | null>()
   const observer = cluster.observe({
@@ -43,7 +43,7 @@ export async function addPartition(
     },
   })
 
-  firing.held?.release()
+  context.held?.release()
   await feed.withLog(async (log) => {
     await cluster.admin.createPartitions(topic, added + 1)
     await cluster.until.leader(topic, added)
@@ -55,9 +55,9 @@ export async function addPartition(
       log.openProducer(),
     )
     log.items.push(...items)
-    firing.witness(items.length)
+    context.witness(items.length)
   })
-  firing.log(
+  context.log(
     'injected',
     `${quote(topic)} gets partition ${added}, and its leaders move so that clients refresh their metadata`,
   )
@@ -85,11 +85,11 @@ export async function addPartition(
     'whether the consumer notices a new partition on its own, because its client may check only every few minutes'
   history.add({ kind: 'untested', message })
   if (commandOf(scenario) === null || lacksGracefulStop(scenario)) await environment.evictMembers()
-  else await restartApp(options, 'stop', firing)
+  else await restartApp(options, 'stop', context)
   return null
 }
 
-function findObstacle(options: InjectorOptions): string | null {
+function findSkipReason(options: InjectorOptions): string | null {
   const feed = feedOf(options)
   const { readBack } = findTopicRoles(options.history)
 

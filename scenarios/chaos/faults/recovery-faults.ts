@@ -3,7 +3,7 @@ import type { ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
 import { interpretOnce } from '../watch/observed-facts.ts'
 import type { AppFaults } from './app-faults.ts'
-import { warnOfDefect, type Firing, type InjectorOptions } from './fault-context.ts'
+import { warnOfDefect, type FaultContext, type InjectorOptions } from './fault-context.ts'
 import { rotateLeaders } from './replica-sizes.ts'
 import { restartApp } from './restart-app.ts'
 import { applyRetention, passCommittedOffset } from './topic-faults.ts'
@@ -48,10 +48,10 @@ interface Effect {
   remove(): void
 }
 
-/** One firing of the fault. */
+/** One context of the fault. */
 export class InterruptedRecovery {
   readonly #options: InjectorOptions
-  readonly #firing: Firing
+  readonly #context: FaultContext
   readonly #hit = new Set<RequestName>()
   /** The last member to join, and the one that had when a request was last hit. */
   #joined = ''
@@ -60,9 +60,9 @@ export class InterruptedRecovery {
   #effects: readonly Effect[] = []
   #moves: Promise<void> = Promise.resolve()
 
-  constructor(options: InjectorOptions, firing: Firing) {
+  constructor(options: InjectorOptions, context: FaultContext) {
     this.#options = options
-    this.#firing = firing
+    this.#context = context
   }
 
   /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
@@ -73,7 +73,7 @@ export class InterruptedRecovery {
 
     if (fault.lenient === true && fault.effect === 'move') await this.#spareKnownDefects()
 
-    this.#firing.held?.release()
+    this.#context.held?.release()
     const missed = await this.#provoke(fault, app)
     if (missed === null) await catchUp?.waitAtMost(RECOVERY_MS)
 
@@ -98,20 +98,20 @@ export class InterruptedRecovery {
 
   async #provoke(fault: RecoveryFault, app: AppFaults): Promise<string | null> {
     const options = this.#options
-    const firing = this.#firing
+    const context = this.#context
     const arm = (): void => void (this.#effects = [...this.#arm(fault), this.#expireAbandoned()])
 
-    if (fault.cause === 'restart') return restartApp(options, 'kill', firing, arm).then(() => null)
+    if (fault.cause === 'restart') return restartApp(options, 'kill', context, arm).then(() => null)
 
     arm()
-    if (fault.cause === 'rebalance') return app.rebalance(fault, firing)
+    if (fault.cause === 'rebalance') return app.rebalance(fault, context)
     if (fault.cause === 'retention') {
       const expire = fault.lenient === true ? applyRetention : passCommittedOffset
-      return expire(options, {}, firing)
+      return expire(options, {}, context)
     }
 
     if (fault.cause === 'coordinator-move') {
-      firing.log('injected', "The coordinators of the application's groups move")
+      context.log('injected', "The coordinators of the application's groups move")
       await this.#enqueue(() => this.#moveCoordinators())
       // The consumer keeps fetching, and notices the move only at its next heartbeat or commit.
       await options.clock.until(RECOVERY_MS, () => this.#hit.size > 0)
@@ -119,7 +119,7 @@ export class InterruptedRecovery {
     }
 
     const topics = [...options.traffic.fetched, ...options.traffic.written]
-    firing.log('injected', "The leaders of the application's topics move")
+    context.log('injected', "The leaders of the application's topics move")
     await this.#enqueue(() => rotateLeaders(options.environment.cluster, topics))
     return null
   }
@@ -223,7 +223,7 @@ export class InterruptedRecovery {
 
     this.#hit.add(api)
     this.#interrupted = this.#joined
-    this.#firing.log('injected', text)
+    this.#context.log('injected', text)
     return true
   }
 }

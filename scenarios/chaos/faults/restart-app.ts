@@ -1,5 +1,5 @@
 import { GRACE_MS } from '../app/application.ts'
-import type { Firing, InjectorOptions } from './fault-context.ts'
+import type { FaultContext, InjectorOptions } from './fault-context.ts'
 
 const POLL_MS = 100
 
@@ -7,7 +7,7 @@ const POLL_MS = 100
 export async function restartApp(
   { app, clock, traffic, timeoutMs }: InjectorOptions,
   how: 'kill' | 'stop',
-  { log }: Firing,
+  { log }: FaultContext,
   change?: () => unknown,
 ): Promise<void> {
   const graceMs = how === 'kill' ? 0 : Math.min(GRACE_MS, timeoutMs)

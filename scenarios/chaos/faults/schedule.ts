@@ -5,19 +5,19 @@ import { AppFaults } from './app-faults.ts'
 import { BatchFaults } from './batch-faults.ts'
 import type { Injectors } from './definitions/definition.ts'
 import { describeTrigger } from './describe-trigger.ts'
-import { actsOnApp, definitionOf, findPlatformObstacle, needsOf } from './fault-table.ts'
+import { actsOnApp, definitionOf, findPlatformLimitation, needsOf } from './fault-table.ts'
 import { FAULT_KINDS } from './fault-kinds.ts'
 import {
   DEFAULT_MS,
   TRIGGER_TIMEOUT_MS,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 import { saveLeaders } from './replica-sizes.ts'
 import type { ScenarioStep, Witness } from '../report.ts'
 import { formatMs } from '../format-ms.ts'
 import { requestsOf } from '../scenario-fields.ts'
-import { findReleaseObstacle } from '../scenario-release.ts'
+import { findReleaseLimitation } from '../scenario-release.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import type { Triggered } from '../watch/traffic.ts'
 import { hasFired, isActive, type FaultRecord } from '../history/fault-record.ts'
@@ -82,8 +82,8 @@ export class FaultScheduler {
     this.#startedMs = clock.nowMs()
 
     const all = history.faults.filter(({ fault }) => fault.atStart !== true)
-    const standing = all.filter(isStanding)
-    const others = all.filter((each) => !standing.includes(each))
+    const background = all.filter(runsInBackground)
+    const others = all.filter((each) => !background.includes(each))
     const ends: Promise<void>[] = []
     let previous = Promise.resolve()
     const steps = [...Map.groupBy(others, ({ step }) => step).values()]
@@ -102,7 +102,7 @@ export class FaultScheduler {
       ends.push(previous)
     }
     const rest = Promise.all(ends)
-    const watches = standing.map((record) =>
+    const watches = background.map((record) =>
       this.#watch(record, others.length > 0 ? rest : clock.sleep(timeoutOf(record.fault))),
     )
     await Promise.all([rest, ...watches])
@@ -111,8 +111,8 @@ export class FaultScheduler {
 
   async #watch(record: FaultRecord, until: Promise<unknown>): Promise<void> {
     const onKilled = (records: number): void => this.#end(record, { kind: 'in-flight', records })
-    const watch = present(definitionOf(record.fault).watch, 'the watch of a standing fault')
-    const reason = await watch(this.#options, this.#firingOf(record, null), {
+    const watch = present(definitionOf(record.fault).watch, 'the watch of a background fault')
+    const reason = await watch(this.#options, this.#contextOf(record, null), {
       until,
       onKilled,
     })
@@ -155,9 +155,9 @@ export class FaultScheduler {
   async #runFault(record: FaultRecord, onFired: () => void): Promise<void> {
     const { scenario, clock, source, traffic, history, catchUp } = this.#options
     const { fault, number } = record
-    const obstacle = findPlatformObstacle(scenario, fault)
-    if (obstacle !== null) {
-      return history.setOutcome(record, { state: 'unsupported', reason: obstacle })
+    const limitation = findPlatformLimitation(scenario, fault)
+    if (limitation !== null) {
+      return history.setOutcome(record, { state: 'unsupported', reason: limitation })
     }
 
     if (!this.#isCutShort) await this.#awaitUptime(fault)
@@ -199,10 +199,10 @@ export class FaultScheduler {
 
     const held = 'held' in trigger ? trigger.held : null
     const counter = new WitnessCounter(this.#options, fault, held)
-    const firing = this.#firingOf(record, held, counter, onFired)
+    const context = this.#contextOf(record, held, counter, onFired)
     const missed =
-      findReleaseObstacle(this.#options.scenario, fault) ??
-      (await definitionOf(fault).inject?.(fault, firing, this.#injectors)) ??
+      findReleaseLimitation(this.#options.scenario, fault) ??
+      (await definitionOf(fault).inject?.(fault, context, this.#injectors)) ??
       null
     held?.release()
 
@@ -231,14 +231,14 @@ export class FaultScheduler {
       clock.until(uptimeMs + timeoutMs, isOver, NUDGE_MS / 4)
 
     // A loss that `kill-if-ahead` causes in the meantime need not wait for this fault.
-    const standing = history.faults.filter(isStanding)
+    const background = history.faults.filter(runsInBackground)
     const hasVictim = (): boolean =>
       kind !== undefined &&
-      standing.some((each) => hasFired(each) && !isActive(each)) &&
+      background.some((each) => hasFired(each) && !isActive(each)) &&
       this.#suspectsLoss([])
     if (!(await wait(() => isOldEnough() || hasVictim())) || isOldEnough()) return
 
-    await this.#check(standing)
+    await this.#check(background)
     if (!this.#isCutShort) await wait(isOldEnough)
   }
 
@@ -249,12 +249,12 @@ export class FaultScheduler {
     return (await this.#options.catchUp?.wait()) === null
   }
 
-  #firingOf(
+  #contextOf(
     record: FaultRecord,
     held: Triggered['held'],
     counter?: WitnessCounter,
     onFired?: () => void,
-  ): Firing {
+  ): FaultContext {
     const { clock, app, history, log } = this.#options
     const { number } = record
 
@@ -320,7 +320,7 @@ export class FaultScheduler {
   }
 }
 
-function isStanding({ fault }: FaultRecord): boolean {
+function runsInBackground({ fault }: FaultRecord): boolean {
   return definitionOf(fault).watch !== undefined
 }
 

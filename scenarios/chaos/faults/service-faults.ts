@@ -8,7 +8,7 @@ import {
   BURST_RECORDS,
   DEFAULT_MS,
   durationMs,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 import { quote } from '../record-id.ts'
@@ -43,7 +43,7 @@ export class ServiceFaults {
     this.#options = options
   }
 
-  async dropRequest(fault: RequestFault, { held, log }: Firing): Promise<null> {
+  async dropRequest(fault: RequestFault, { held, log }: FaultContext): Promise<null> {
     if (held === null) return null
 
     const lost = `${held.api} ${describeHalf(fault)}`
@@ -53,7 +53,7 @@ export class ServiceFaults {
     return null
   }
 
-  async delayRequest(fault: RequestFault, { held, log }: Firing): Promise<null> {
+  async delayRequest(fault: RequestFault, { held, log }: FaultContext): Promise<null> {
     if (held === null) return null
 
     const delayMs = durationMs(fault, DEFAULT_MS)
@@ -63,7 +63,7 @@ export class ServiceFaults {
     return null
   }
 
-  error(fault: ErrorFault, firing: Firing): Promise<string | null> {
+  error(fault: ErrorFault, context: FaultContext): Promise<string | null> {
     const { cluster, appIds: clientId } = this.#options.environment
     const { error, topic } = fault
     const all = [fault.api].flat()
@@ -75,7 +75,7 @@ export class ServiceFaults {
     })
     if (apis.includes('Produce')) this.#burst(fault)
     const what = `${apis.join(' and ')} requests${topic === undefined ? '' : ` for ${quote(topic)}`}`
-    return this.#hold(effects, { for: ERROR_MS, ...fault }, firing, {
+    return this.#hold(effects, { for: ERROR_MS, ...fault }, context, {
       injected: `${what} fail with ${error}`,
       undone: `${what} succeed again`,
       missed: `no ${apis.join(' or ')} request${topic === undefined ? '' : ` for ${quote(topic)}`} arrived`,
@@ -83,7 +83,7 @@ export class ServiceFaults {
   }
 
   /** While all requests fail, none can overtake another, so this fault rejects one at a time. */
-  async rejectWrites({ held, log }: Firing): Promise<string | null> {
+  async rejectWrites({ held, log }: FaultContext): Promise<string | null> {
     const { environment, clock, source, catchUp, app } = this.#options
     const { cluster, appIds: clientId } = environment
     const error = 'NOT_ENOUGH_REPLICAS'
@@ -116,13 +116,13 @@ export class ServiceFaults {
     return null
   }
 
-  slowBrokers(fault: ClusterFault, firing: Firing): Promise<string | null> {
+  slowBrokers(fault: ClusterFault, context: FaultContext): Promise<string | null> {
     const { cluster, appIds: clientId } = this.#options.environment
     const delayMs = ('delayMs' in fault ? fault.delayMs : undefined) ?? DELAY_MS
     const effects = EVIDENCE_APIS.map((api) =>
       cluster.fault({ api, delayMs, applied: true, clientId, ...ALWAYS }),
     )
-    return this.#hold(effects, fault, firing, {
+    return this.#hold(effects, fault, context, {
       injected: `The brokers respond ${formatMs(delayMs)} late`,
       undone: 'The brokers respond in time again',
       missed: 'no request arrived',
@@ -132,7 +132,7 @@ export class ServiceFaults {
   /** Clients cache schemas, so only a new process notices the outage. */
   async registryOutage(
     fault: ClusterFault,
-    firing: Firing,
+    context: FaultContext,
     restart: () => Promise<unknown>,
   ): Promise<string | null> {
     const down = this.#options.environment.cluster.registry.fault({ error: 503, ...ALWAYS })
@@ -143,7 +143,7 @@ export class ServiceFaults {
       restarted,
       this.#options.clock.until(Infinity, () => isRestarted || down.hits > 0),
     ])
-    const missed = await this.#hold([down], fault, firing, {
+    const missed = await this.#hold([down], fault, context, {
       injected: 'The schema registry responds with 503',
       undone: 'The schema registry is available again',
       missed: 'the application sent the registry no request',
@@ -152,13 +152,13 @@ export class ServiceFaults {
     return missed
   }
 
-  dependency(fault: DependencyFault, firing: Firing): Promise<string | null> {
+  dependency(fault: DependencyFault, context: FaultContext): Promise<string | null> {
     const { proxies, endpoint } = this.#options.outputs
     const { target, effect } = fault
     const active =
       typeof effect === 'number' ? endpoint?.reject(effect) : proxies.get(target)?.apply(effect)
     this.#burst(fault)
-    return this.#hold(active === undefined ? [] : [active], fault, firing, {
+    return this.#hold(active === undefined ? [] : [active], fault, context, {
       injected: describeDependencyFault(fault),
       undone: `${target} works again`,
       missed: `the application did not use ${target}`,
@@ -199,7 +199,7 @@ export class ServiceFaults {
   async #hold(
     effects: readonly ActiveEffect[],
     fault: FaultTiming,
-    { held, log }: Firing,
+    { held, log }: FaultContext,
     texts: Readonly<Record<'injected' | 'undone' | 'missed', string>>,
   ): Promise<string | null> {
     const { clock, app } = this.#options

@@ -44,12 +44,12 @@ export function defaultTopicOf(options: WatchedRun): string | undefined {
     .filter((topic) => outputs.targets.some((target) => target.covers(topic)))
     .sort()
 
-  const usable = written.find((topic) => findDestructionObstacle(options, topic) === null)
+  const usable = written.find((topic) => findDestructionSkipReason(options, topic) === null)
   return feed?.topic ?? usable ?? written[0]
 }
 
 /** The reason why the runner could not tell destroyed records from lost ones, or null. */
-export function findDestructionObstacle(options: WatchedRun, topic: string): string | null {
+export function findDestructionSkipReason(options: WatchedRun, topic: string): string | null {
   const { scenario, outputs, history, feed } = options
   if (topic === '') return 'the application used no topic'
   if (outputs.targets.some(({ isFinal }) => isFinal)) {

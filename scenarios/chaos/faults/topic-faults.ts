@@ -18,7 +18,7 @@ import {
 import {
   TRIGGER_TIMEOUT_MS,
   warnOfDefect,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 import { restartApp } from './restart-app.ts'
@@ -33,11 +33,11 @@ const POLL_MS = 200
 export async function applyRetention(
   options: InjectorOptions,
   fault: Pick<RetentionFault, 'restart'>,
-  firing: Firing,
+  context: FaultContext,
 ): Promise<string | null> {
   const workaround = fault.restart === true ? null : await disconnectStaleLookups(options)
-  const missed = await passCommittedOffset(options, fault, firing)
-  if (workaround !== null) await catchUpUnder(options, firing, workaround)
+  const missed = await passCommittedOffset(options, fault, context)
+  if (workaround !== null) await catchUpUnder(options, context, workaround)
   return missed
 }
 
@@ -66,14 +66,14 @@ export async function disconnectStaleLookups(
 export async function passCommittedOffset(
   options: InjectorOptions,
   { restart = false }: Pick<RetentionFault, 'restart'>,
-  firing: Firing,
+  context: FaultContext,
 ): Promise<string | null> {
   const feed = feedOf(options)
   const { clients } = options.environment
-  const obstacle = findDeletionObstacle(options)
-  if (obstacle !== null) return obstacle
+  const skipReason = findDeletionSkipReason(options)
+  if (skipReason !== null) return skipReason
 
-  firing.held?.release()
+  context.held?.release()
   return feed.withLog(async (log) => {
     if (!(await awaitDeletable(options, log)))
       return 'the application had not finished its earlier input'
@@ -90,14 +90,14 @@ export async function passCommittedOffset(
       )
       log.items.push(...items.slice(records.length))
       await deleteThrough(options, items.slice(0, records.length))
-      firing.log(
+      context.log(
         'injected',
         `The log start offsets of ${quote(log.topic)} pass the committed offsets`,
       )
     }
 
-    firing.witness(records.length)
-    if (restart) await restartApp(options, 'stop', firing, expire)
+    context.witness(records.length)
+    if (restart) await restartApp(options, 'stop', context, expire)
     else await whileLagging(options, null, expire)
     return null
   })
@@ -106,7 +106,7 @@ export async function passCommittedOffset(
 export async function compactInput(
   options: InjectorOptions,
   { lenient = false, optional = false }: CompactionFault,
-  firing: Firing,
+  context: FaultContext,
 ): Promise<string | null> {
   const { configs } = options.environment.cluster.admin
   const feed = feedOf(options)
@@ -140,7 +140,7 @@ export async function compactInput(
     options.history.add({ kind: 'untested', message })
   }
 
-  firing.held?.release()
+  context.held?.release()
   // Every other partition gets responses that end with a gap, or have no record at all.
   const single = shortenFetches(options, ([first], partition) =>
     endsInGaps && partition % 2 === 0 ? first : undefined,
@@ -157,14 +157,14 @@ export async function compactInput(
       await compactAway(options, copies)
       await configure()
 
-      firing.witness(copies.length)
-      firing.log(
+      context.witness(copies.length)
+      context.log(
         'injected',
         `Compaction removes ${copies.length} unread records from ${quote(log.topic)}`,
       )
     })
   })
-  await catchUpUnder(options, firing, single)
+  await catchUpUnder(options, context, single)
 
   const message =
     'tombstones in the input, because the baseline does not show which output they need'
@@ -172,7 +172,7 @@ export async function compactInput(
   return null
 }
 
-export function findDeletionObstacle({ outputs }: InjectorOptions): string | null {
+export function findDeletionSkipReason({ outputs }: InjectorOptions): string | null {
   const isOpaque = outputs.targets.length === 0 || outputs.targets.some(({ isFinal }) => isFinal)
   return isOpaque ? 'an aggregate or a custom check may need the deleted input' : null
 }

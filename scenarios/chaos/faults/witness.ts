@@ -1,4 +1,4 @@
-// Counts the records that one firing of a fault affects.
+// Counts the records that one context of a fault affects.
 import type { FaultStep, Witness } from '../report.ts'
 import { isCustom, isInline } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'

@@ -17,7 +17,7 @@ import {
   DEFAULT_MS,
   durationMs,
   TRIGGER_TIMEOUT_MS,
-  type Firing,
+  type FaultContext,
   type InjectorOptions,
 } from './fault-context.ts'
 
@@ -35,21 +35,21 @@ export class WorkerFaults {
     this.#options = options
   }
 
-  signal(fault: ProcessFault, firing: Firing): Promise<string | null> {
-    return this.#onTasks(firing, async (tasks) => {
+  signal(fault: ProcessFault, context: FaultContext): Promise<string | null> {
+    return this.#onTasks(context, async (tasks) => {
       const worker = tasks[0]?.worker as Worker
       const names = tasks.filter((each) => each.worker === worker).map(nameOf)
       const detail = `, while it runs ${names.join(' and ')}`
-      if (fault.fault === 'pause') await this.#pause(worker, fault, firing, detail)
-      else await this.#restart(worker, fault, firing, detail)
+      if (fault.fault === 'pause') await this.#pause(worker, fault, context, detail)
+      else await this.#restart(worker, fault, context, detail)
     })
   }
 
-  restartTasks(firing: Firing): Promise<string | null> {
+  restartTasks(context: FaultContext): Promise<string | null> {
     const { environment, clock, timeoutMs } = this.#options
-    return this.#onTasks(firing, async (tasks) => {
-      firing.log('injected', `The REST API restarts ${tasks.map(nameOf).join(' and ')}`)
-      firing.held?.release()
+    return this.#onTasks(context, async (tasks) => {
+      context.log('injected', `The REST API restarts ${tasks.map(nameOf).join(' and ')}`)
+      context.held?.release()
       for (const each of tasks) {
         const path = `${connectorPath(each.connector)}/tasks/${each.task}/restart`
         const restart = async (): Promise<boolean> =>
@@ -62,18 +62,18 @@ export class WorkerFaults {
     })
   }
 
-  rebalance(firing: Firing): Promise<string | null> {
+  rebalance(context: FaultContext): Promise<string | null> {
     const { environment, clock } = this.#options
     const { groups } = environment.cluster.admin
-    return this.#onTasks(firing, async () => {
+    return this.#onTasks(context, async () => {
       const { groupId = '' } =
         (await groups.list()).find(({ protocolType }) => protocolType === 'connect') ?? {}
       const { members } = await groups.describe(groupId)
-      firing.log('injected', 'The workers are removed from their group')
+      context.log('injected', 'The workers are removed from their group')
       for (const { memberId } of members) {
         await groups.removeMember(groupId, memberId, 'evicted by a scenario')
       }
-      firing.held?.release()
+      context.held?.release()
       const hasRejoined = async (): Promise<boolean> => {
         const group = await groups.describe(groupId)
         return group.state === 'Stable' && group.members.length >= members.length
@@ -84,7 +84,7 @@ export class WorkerFaults {
 
   /** Calls `act` with the task that sent the held request, or else with all running tasks. */
   async #onTasks(
-    { held }: Firing,
+    { held }: FaultContext,
     act: (tasks: readonly InstanceState[]) => Promise<void>,
   ): Promise<string | null> {
     const { environment, clock, timeoutMs, workers } = this.#options
@@ -121,7 +121,7 @@ export class WorkerFaults {
   async #restart(
     worker: Worker,
     fault: ProcessFault,
-    { held, log }: Firing,
+    { held, log }: FaultContext,
     reason: string,
   ): Promise<void> {
     const { workers, clock, timeoutMs } = this.#options
@@ -139,7 +139,7 @@ export class WorkerFaults {
   async #pause(
     worker: Worker,
     fault: ProcessFault,
-    { held, log }: Firing,
+    { held, log }: FaultContext,
     detail: string,
   ): Promise<void> {
     const { environment, clock, catchUp, workers } = this.#options

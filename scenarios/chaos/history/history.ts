@@ -44,12 +44,12 @@ export interface FailedCall {
  * An ID that the service has not accepted, but that has reached one of its outputs. It has the offset
  * of the last input that had been accepted when it was first seen, and is never a marker.
  */
-export interface Leftover extends Item {
-  readonly isLeftover: true
+export interface PartialWrite extends Item {
+  readonly isPartialWrite: true
 }
 
-export function isLeftover(input: Item): input is Leftover {
-  return 'isLeftover' in input
+export function isPartialWrite(input: Item): input is PartialWrite {
+  return 'isPartialWrite' in input
 }
 
 /** A record that a fault wrote in addition to the input. */

@@ -14,7 +14,7 @@ import type { ScheduledFault } from '../scenario.ts'
 import { isLocal, type Effect } from './effect.ts'
 import { isolateBroker, loseBroker, loseFollowers, restartBroker } from './run/broker-actions.ts'
 import * as act from './run/fault-actions.ts'
-import type { Errors, Firing, Injection } from './run/fault-actions.ts'
+import type { Errors, SimFaultContext, Injection } from './run/fault-actions.ts'
 import { rehearse } from './run/maintenance-action.ts'
 
 /** Any other request fails with a connection reset. */
@@ -57,7 +57,7 @@ export interface FaultRow {
   readonly at: 'every' | 'writes' | 'first' | 'once'
   /** The fault of a real-time schedule that a diagnosis takes it for. */
   readonly like: ScheduledFault
-  readonly inject: (firing: Firing) => Injection
+  readonly inject: (context: SimFaultContext) => Injection
   /** The definition of a maintenance fault, for which the run prepares its cluster. */
   readonly maintenance?: FaultDefinition
 }
@@ -96,7 +96,7 @@ function row(
 }
 
 /** Says why a simulated cluster with these capabilities lacks a maintenance fault; null if it has it. */
-export function findMaintenanceObstacle(
+export function findMaintenanceLimitation(
   name: string,
   capabilities: readonly Capability[] = SIMULATED_CAPABILITIES,
 ): string | null {
@@ -112,7 +112,7 @@ function listMaintenanceRows(name: string): readonly (readonly [string, FaultRow
 
   return (maintenance.variants ?? [{}]).map((params) => {
     const like = { fault: name, params, optional: true } as ScheduledFault
-    const inject = (firing: Firing): Injection => rehearse(firing, { kind, params })
+    const inject = (context: SimFaultContext): Injection => rehearse(context, { kind, params })
     const own = row(name as MaintenanceKind, 'first', isCritical, like, inject)
     return [[name, ...Object.values(params)].join('-'), { ...own, maintenance }]
   })
@@ -120,7 +120,7 @@ function listMaintenanceRows(name: string): readonly (readonly [string, FaultRow
 
 /** Their names are known only at run time. */
 const MAINTENANCE_ROWS = Object.fromEntries(
-  MAINTENANCE_KINDS.filter((name) => findMaintenanceObstacle(name) === null).flatMap(
+  MAINTENANCE_KINDS.filter((name) => findMaintenanceLimitation(name) === null).flatMap(
     listMaintenanceRows,
   ),
 ) as Record<'maintenance', FaultRow>
@@ -204,9 +204,9 @@ export const FAULT_TABLE = {
   ...MAINTENANCE_ROWS,
 }
 
-export type FaultName = keyof typeof FAULT_TABLE
+export type SimFaultName = keyof typeof FAULT_TABLE
 
-export const FAULT_NAMES = Object.keys(FAULT_TABLE) as readonly FaultName[]
+export const FAULT_NAMES = Object.keys(FAULT_TABLE) as readonly SimFaultName[]
 
 export const SIMULATED_KINDS: readonly string[] = [
   ...new Set(Object.values(FAULT_TABLE).map(({ kind }) => kind)),
@@ -227,7 +227,7 @@ const REAL_TIME_ONLY: Readonly<Partial<Record<FaultKind, string>>> = {
 }
 
 /** Says how the kinds of these faults are weaker than in real time, as an entry of "Not tested". */
-export function describeWeakerKinds(names: readonly FaultName[]): string {
+export function describeWeakerKinds(names: readonly SimFaultName[]): string {
   const kinds = new Set<string>(names.map((name) => FAULT_TABLE[name].kind))
   const weaker = Object.entries(REAL_TIME_ONLY)
     .filter(([kind]) => kinds.has(kind))
@@ -238,6 +238,6 @@ export function describeWeakerKinds(names: readonly FaultName[]): string {
 }
 
 /** Of the two forms of `aborted-input`, a search has the one that fits the user's declaration. */
-export function fitsInput(name: FaultName, hasTransactions: boolean): boolean {
+export function fitsInput(name: SimFaultName, hasTransactions: boolean): boolean {
   return name !== (hasTransactions ? 'aborted-input' : 'overlapping-aborts')
 }

@@ -3,13 +3,13 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import { MAX_SAMPLE } from '../limits.ts'
 import { quote } from '../record-id.ts'
 import { signatureOf, type FaultPoint } from './effect.ts'
-import { FAULT_NAMES, type FaultName } from './fault-table.ts'
+import { FAULT_NAMES, type SimFaultName } from './fault-table.ts'
 
 const REPLAY = /^(\d{8,10})\+(\d+)\/(none|[a-z-]+@\d{1,7}(?:,[a-z-]+@\d{1,7}){0,9})\/([\da-f]{16})$/
 
 /** It fires at the first effect from this number on to which it applies. */
 export interface PlannedFault {
-  readonly name: FaultName
+  readonly name: SimFaultName
   readonly at: number
   /**
    * Takes the place of `at`. Runs that share a server have different IDs and rows, which change the
@@ -32,7 +32,7 @@ export interface Replay {
   readonly traceHash: string
 }
 
-export function aimAt(name: FaultName, point: FaultPoint): PlannedFault {
+export function aimAt(name: SimFaultName, point: FaultPoint): PlannedFault {
   return { name, at: point.number, aim: { signature: signatureOf(point), ordinal: point.ordinal } }
 }
 
@@ -53,7 +53,7 @@ export function parseReplay(text: string): Replay {
   const records = Number(count)
   const faults = (list === 'none' ? [] : list.split(',')).map((each) => {
     const [name, at] = each.split('@')
-    return { name: name as FaultName, at: Number(at) }
+    return { name: name as SimFaultName, at: Number(at) }
   })
 
   const isKnown = faults.every(({ name }) => FAULT_NAMES.includes(name))

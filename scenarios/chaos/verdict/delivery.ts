@@ -1,6 +1,6 @@
 import { CopyCounter } from '../../../src/base/compare-records.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
-import { isLeftover } from '../history/history.ts'
+import { isPartialWrite } from '../history/history.ts'
 import { finalsOf, isSameOutput, select } from './baseline-model.ts'
 import { fieldsOf, findDifference, KEY, type Fields } from './record-fields.ts'
 import { describeMatch, quote, type Item } from '../record-id.ts'
@@ -164,7 +164,7 @@ function findRoutes(results: readonly Result[]): readonly DeliveryRoute[] {
       const key = `${partition} ${place}`
       const route = routes.get(key) ?? { partition, place, expected: -1, reached: -1, detoured: -1 }
       routes.set(key, route)
-      if (isLeftover(record.input)) continue
+      if (isPartialWrite(record.input)) continue
 
       route.expected = offset
       if (!missing.includes(place)) route.reached = offset

@@ -16,7 +16,7 @@ import {
   type Diagnosis,
 } from '../../../failures/causes/index.ts'
 import { fetchesOf, logOffsetOf } from '../../../failures/history/journal/index.ts'
-import { isLeftover, type ExtraRecord } from '../history/history.ts'
+import { isPartialWrite, type ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
 import { findReached } from './partial-writes.ts'
@@ -126,7 +126,7 @@ class Explanation {
     })
 
     const accepted = isConnect ? 'written to the source system' : 'accepted by the service'
-    const external = isLeftover(input) ? 'whose request failed' : accepted
+    const external = isPartialWrite(input) ? 'whose request failed' : accepted
     const origin = input.partition < 0 ? external : describePosition(input)
     const stage = `\nThe timeline follows the stage that reads it from ${describePosition(staged)}`
     return {

@@ -46,10 +46,10 @@ export interface RunJudgement {
   readonly longestDelayMs?: number | undefined
 }
 
-/** The results of the comparisons. Without a violation or a doubt, they are proven to hold. */
+/** The results of the comparisons. Without a violation or a inconclusiveReason, they are proven to hold. */
 interface Comparisons {
   readonly violations: readonly Violation[]
-  readonly doubt: string | null
+  readonly inconclusiveReason: string | null
   readonly tallies: readonly Tally[]
 }
 
@@ -78,7 +78,7 @@ export function judge(history: History, rules: Rules): RunJudgement {
       violation,
     })),
     ...history.events.map((entry) => judgeEvent(entry, history, rules, findings)),
-    doubtOf(lacksReading ? ENDED_EARLY : comparisons?.doubt),
+    toInconclusive(lacksReading ? ENDED_EARLY : comparisons?.inconclusiveReason),
   ]
   const conclusion =
     conclusions.find((it) => it?.verdict === 'fail' && !isAccepted(it.violation, rules.accept)) ??
@@ -125,7 +125,7 @@ export function combine(
     const missed = findMissedFault(faults)
     conclusion = mostSevere([
       missed === null ? null : { verdict: 'error', reason: missed },
-      doubtOf(findUntested(faults, rules)),
+      toInconclusive(findUntested(faults, rules)),
     ])
   }
 
@@ -147,7 +147,7 @@ function mostSevere(conclusions: readonly (Conclusion | null | undefined)[]): Co
   return found[0] ?? { verdict: 'pass' }
 }
 
-function doubtOf(reason: string | null | undefined): Conclusion | null {
+function toInconclusive(reason: string | null | undefined): Conclusion | null {
   return typeof reason === 'string' ? { verdict: 'inconclusive', reason } : null
 }
 
@@ -164,19 +164,19 @@ function judgeComparisons(history: History, rules: Rules, findings: HistoryFindi
     })
     return { delivery, violation: explainUnaccepted({ ...delivery, lost }, run) }
   })
-  const doubt =
+  const inconclusiveReason =
     diversions[0] ??
     findUnaccounted(history, rules, findings.deliveries) ??
     findIncomplete(history, rules, findings)
 
   // A comparison that is neither violated nor complete has no result.
   const tallies = results
-    .filter(({ violation }) => violation !== null || doubt === null)
+    .filter(({ violation }) => violation !== null || inconclusiveReason === null)
     .map(({ delivery, violation }) => tallyOf(delivery, violation === null ? 'passed' : 'violated'))
 
   return {
     violations: results.flatMap(({ violation }) => violation ?? []),
-    doubt,
+    inconclusiveReason,
     tallies,
   }
 }
@@ -199,7 +199,8 @@ function judgeEvent(
   }
 
   if (entry.kind !== 'check' || entry.result === 'passed') return null
-  if (entry.result === 'undecided') return doubtOf(`check ${quote(entry.name)} ${entry.detail}`)
+  if (entry.result === 'undecided')
+    return toInconclusive(`check ${quote(entry.name)} ${entry.detail}`)
 
   const summary = `Check ${quote(entry.name)} failed: ${entry.detail}`
   return {

@@ -1,7 +1,7 @@
 // Selects the part of a run that concerns a lost record, for the table of causes.
 import type { Loss } from '../../../failures/causes/index.ts'
 import type { Shutdown } from '../history/evidence.ts'
-import { isLeftover } from '../history/history.ts'
+import { isPartialWrite } from '../history/history.ts'
 import { listShutdowns } from '../history/processes.ts'
 import { routeKey } from './compare-contents.ts'
 import { findReordered, type Delivered, type Delivery, type Missing } from './delivery.ts'
@@ -50,7 +50,8 @@ export function circumstancesOf(
   const unkeyed = delivered
     .filter(({ id }) => index.copiesOf(id).length === 1)
     .map((each) => ({ ...each, input: { ...each.input, keyBytes: null } }))
-  const hasFailed = isLeftover(input) || run.contents.failures.some(({ id }) => id === record.id)
+  const hasFailed =
+    isPartialWrite(input) || run.contents.failures.some(({ id }) => id === record.id)
 
   return {
     ...history,

@@ -1,6 +1,6 @@
 // What a failed request has left behind. If the baseline shows that an input reaches several outputs,
 // then an ID that reaches one must reach the others, whatever its caller was told.
-import { isLeftover, type Contents, type Leftover } from '../history/history.ts'
+import { isPartialWrite, type Contents, type PartialWrite } from '../history/history.ts'
 import { externalItem } from '../record-id.ts'
 import type { Delivered } from './delivery.ts'
 import type { Run } from './rules.ts'
@@ -10,12 +10,12 @@ import type { OutputTarget } from './target.ts'
  * The unaccepted IDs that now count as inputs. One stops counting if its outputs disappear again, as
  * they do when the service compensates for a failure.
  */
-export function findLeftovers(
+export function findPartialWrites(
   unaccepted: readonly string[],
   targets: readonly OutputTarget[],
   { inputs, outputs }: Pick<Contents, 'inputs' | 'outputs'>,
   previous: Pick<Contents, 'inputs'>,
-): readonly Leftover[] {
+): readonly PartialWrite[] {
   const candidates = unaccepted.filter((id) => hasSeveralOutputs(id, targets))
   if (candidates.length === 0) return []
 
@@ -23,12 +23,12 @@ export function findLeftovers(
     targets.flatMap((target, index) => outputs[index]?.flatMap((it) => target.outputIds(it)) ?? []),
   )
   const known = new Map(
-    previous.inputs.filter(isLeftover).map((item) => [String(item.keyBytes), item]),
+    previous.inputs.filter(isPartialWrite).map((item) => [String(item.keyBytes), item]),
   )
   const offset = inputs.at(-1)?.offset ?? 0
-  const create = (id: string): Leftover => ({
+  const create = (id: string): PartialWrite => ({
     ...externalItem('the workload', offset, { id, value: null }),
-    isLeftover: true,
+    isPartialWrite: true,
   })
 
   return candidates.filter((id) => reached.has(id)).map((id) => known.get(id) ?? create(id))

@@ -28,12 +28,12 @@ export function allowForServerClock<T extends Judged>(judgement: T, history: His
     return { ...judgement, untested: [...untested, gap] }
   }
 
-  const doubt = `${reliance}, which does not follow virtual time; confirm the result in real time, without --simulate`
+  const caveat = `${reliance}, which does not follow virtual time; confirm the result in real time, without --simulate`
   if (conclusion.verdict === 'fail') {
-    const reason = `a violation may be an artifact of the simulation: ${doubt}. ${conclusion.violation.summary}`
+    const reason = `a violation may be an artifact of the simulation: ${caveat}. ${conclusion.violation.summary}`
     return { ...judgement, conclusion: { verdict: 'inconclusive', reason }, tallies: [] }
   }
 
   if (conclusion.stall === undefined) return judgement
-  return { ...judgement, conclusion: { ...conclusion, reason: `${conclusion.reason}\n${doubt}` } }
+  return { ...judgement, conclusion: { ...conclusion, reason: `${conclusion.reason}\n${caveat}` } }
 }

@@ -29,7 +29,7 @@ interface Period {
 }
 
 /** How the values after a period compare with the baseline's values for the same input. */
-type Standing = 'right' | 'undecided' | 'ahead' | 'behind' | 'different'
+type AggregateState = 'right' | 'undecided' | 'ahead' | 'behind' | 'different'
 
 /** An event that can put an aggregate ahead of its input, or leave it behind. */
 type Sign = TimelineEntry & AggregateRule
@@ -41,10 +41,10 @@ export function findWrongStep(
   outputs: readonly Item[],
 ): (Timeline & { readonly step: WrongStep; readonly causes: readonly Cause[] }) | null {
   const periods = dividePeriods(history)
-  const standings = compareAfterEach(periods, history, target, outputs)
-  const lastRight = standings.lastIndexOf('right')
-  const firstWrong = standings.findIndex((each, index) => index > lastRight && each !== 'undecided')
-  const standing = standings[firstWrong] ?? 'different'
+  const states = compareAfterEach(periods, history, target, outputs)
+  const lastRight = states.lastIndexOf('right')
+  const firstWrong = states.findIndex((each, index) => index > lastRight && each !== 'undecided')
+  const state = states[firstWrong] ?? 'different'
 
   const input = history.contents.inputs[0]?.topic
   const redeliveries = new Set(findRefetches(history.events).filter(({ topic }) => topic === input))
@@ -54,7 +54,7 @@ export function findWrongStep(
     .map((period) => ({
       ...period,
       signs: signsOf(period, history, redeliveries).filter(
-        ({ effect }) => standing === 'different' || effect === standing,
+        ({ effect }) => state === 'different' || effect === state,
       ),
     }))
   const explained = candidates.filter(({ signs }) => signs.length > 0)
@@ -103,14 +103,14 @@ function dividePeriods({ events }: History): readonly Period[] {
 /**
  * If the baseline has one output for each input, a value's position among those of its key is the
  * number of inputs that it includes. The total must lie between the committed and the fetched inputs.
- * Returns no standings if the values cannot be compared in this way.
+ * Returns no states if the values cannot be compared in this way.
  */
 function compareAfterEach(
   periods: readonly Period[],
   { contents }: History,
   target: OutputTarget,
   outputs: readonly Item[],
-): readonly Standing[] {
+): readonly AggregateState[] {
   const sample = target.model?.sample
   if (sample === undefined || target.isSink || sample.outputs.length !== sample.inputs.length)
     return []
@@ -134,7 +134,7 @@ function compareAfterEach(
       advance(written, entry, entry.baseOffset + entry.records.length)
   }
 
-  const standings = periods.map(({ events }): Standing => {
+  const states = periods.map(({ events }): AggregateState => {
     const index = events.findLastIndex(({ kind }) => kind === 'reading')
     const reading = events[index]
     events.slice(0, index + 1).forEach(note)
@@ -160,10 +160,10 @@ function compareAfterEach(
   })
 
   // The values on the way can depend on how partitions interleave, or follow their commits.
-  const isReliable = standings
-    .slice(0, Math.max(1, standings.lastIndexOf('right')))
+  const isReliable = states
+    .slice(0, Math.max(1, states.lastIndexOf('right')))
     .every((each) => each === 'right' || each === 'undecided')
-  return isReliable ? standings : []
+  return isReliable ? states : []
 }
 
 /** Starts with the most specific signs. */

@@ -13,7 +13,7 @@ import type { Decode, Item } from '../record-id.ts'
 import { compareContents, summarizeContents } from '../verdict/compare-contents.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { isCommitted, precedes } from '../verdict/findings.ts'
-import { findLeftovers } from '../verdict/partial-writes.ts'
+import { findPartialWrites } from '../verdict/partial-writes.ts'
 import type { Rules } from '../verdict/rules.ts'
 import type { OutputTarget } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
@@ -59,7 +59,7 @@ export class OutputReader {
     const { inputs, deleted } = await this.#readInputs()
 
     const unaccepted = source.listUnaccepted?.() ?? []
-    const leftovers = findLeftovers(
+    const partialWrites = findPartialWrites(
       unaccepted,
       rules.targets,
       { ...written, inputs },
@@ -68,7 +68,7 @@ export class OutputReader {
 
     let contents: Contents = {
       ...written,
-      inputs: [...inputs, ...leftovers].sort(byPosition),
+      inputs: [...inputs, ...partialWrites].sort(byPosition),
       deleted,
       extras: [...(feed?.extras ?? [])],
       acceptedMs,

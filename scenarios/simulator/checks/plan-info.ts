@@ -1,4 +1,4 @@
-import { faultTopic, type FaultKind } from '../../../failures/faults/index.ts'
+import { faultTopic, type ClusterFaultKind } from '../../../failures/faults/index.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { Plan } from '../plan/plan.ts'
 import { actorOf } from '../history/process-name.ts'
@@ -18,7 +18,7 @@ const EXPIRING_JUMP_MS = 86_400_000
  * until it learns of the change. After any other fault a deposed leader may serve stale reads for a
  * while, as in Apache Kafka, which has no leader leases.
  */
-const WITHOUT_ZOMBIES: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const WITHOUT_ZOMBIES: ReadonlySet<ClusterFaultKind> = new Set<ClusterFaultKind>([
   'crash',
   'power-cut',
   'power-cut-all',
@@ -32,7 +32,7 @@ const WITHOUT_ZOMBIES: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'client-pause',
 ])
 
-const CORRUPTING: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const CORRUPTING: ReadonlySet<ClusterFaultKind> = new Set<ClusterFaultKind>([
   'bit-flip',
   'lose-write',
   'misdirect-write',

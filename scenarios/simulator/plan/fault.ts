@@ -3,7 +3,7 @@ import {
   FAULT_KINDS,
   faultName,
   FAULTS,
-  type FaultKind,
+  type ClusterFaultKind,
   type FaultParams,
 } from '../../../failures/faults/index.ts'
 import {
@@ -18,7 +18,7 @@ import {
 } from '../../../src/base/value-schema.ts'
 
 /** `params` is required if any parameter is. */
-export type WithParams<K extends FaultKind> =
+export type WithParams<K extends ClusterFaultKind> =
   Record<string, never> extends FaultParams<K>
     ? { readonly params?: FaultParams<K> }
     : { readonly params: FaultParams<K> }
@@ -40,7 +40,7 @@ const common = {
  * One entry of a schedule. A fault that does not apply when it fires, such as killing a node that
  * is already down, does nothing. Every subset of a schedule is therefore a valid schedule.
  */
-export type Fault<K extends FaultKind = FaultKind> = {
+export type Fault<K extends ClusterFaultKind = ClusterFaultKind> = {
   [P in K]: Infer<v.StrictObjectSchema<typeof common, undefined>> & {
     readonly kind: P
   } & WithParams<P>

@@ -1,18 +1,18 @@
-import type { FaultKind } from '../../../failures/faults/index.ts'
+import type { ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { WithParams } from '../plan/fault.ts'
 import type { Sampler } from './sampler.ts'
 import { aBroker, aClient, anyNode, type FaultScope } from './fault-target.ts'
 import { MAIN_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
 
 /** The target and parameters of a generated fault. */
-type GeneratedFault<K extends FaultKind> = { readonly target: string } & WithParams<K>
+type GeneratedFault<K extends ClusterFaultKind> = { readonly target: string } & WithParams<K>
 
 const node = (sampler: Sampler, scope: FaultScope) => ({ target: anyNode(sampler, scope) })
 const broker = (sampler: Sampler, scope: FaultScope) => ({ target: aBroker(sampler, scope) })
 const client = (sampler: Sampler, scope: FaultScope) => ({ target: aClient(sampler, scope) })
 
 type Generators = {
-  readonly [K in FaultKind]?: (sampler: Sampler, scope: FaultScope) => GeneratedFault<K>
+  readonly [K in ClusterFaultKind]?: (sampler: Sampler, scope: FaultScope) => GeneratedFault<K>
 }
 
 /**
@@ -102,7 +102,7 @@ export const FAULT_GENERATORS: Generators = {
   'client-pause': client,
 }
 
-export const SEEDED_KINDS = Object.keys(FAULT_GENERATORS) as readonly FaultKind[]
+export const SEEDED_KINDS = Object.keys(FAULT_GENERATORS) as readonly ClusterFaultKind[]
 
 /** Generates a full, one-way or role-specific network partition. */
 function sampleCut(sampler: Sampler, scope: FaultScope): GeneratedFault<'cut'> {

@@ -1,4 +1,4 @@
-import { FAULTS, type FaultKind } from '../../../failures/faults/index.ts'
+import { FAULTS, type ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { Fault } from '../plan/fault.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
 import type { Sampler } from './sampler.ts'
@@ -11,7 +11,7 @@ const ENABLED_PERMILLE = 500
  * Faults that move leaders, controllers and coordinators or restart clients. Most mutants need
  * several such moves to be detected.
  */
-const MOVERS: ReadonlySet<FaultKind> = new Set([
+const MOVERS: ReadonlySet<ClusterFaultKind> = new Set([
   'crash',
   'pause',
   'cut',
@@ -37,7 +37,7 @@ const LEAST_MS = 100
  * Faults that destroy acknowledged data on one replica. Within the budget they get their own
  * rounds, with a healthy cluster before and after; beyond it they may occur at any time.
  */
-export const DATA_LOSS_KINDS: ReadonlySet<FaultKind> = new Set([
+export const DATA_LOSS_KINDS: ReadonlySet<ClusterFaultKind> = new Set([
   'power-cut',
   'wipe-disk',
   'stale-disk',
@@ -47,8 +47,8 @@ export const DATA_LOSS_KINDS: ReadonlySet<FaultKind> = new Set([
   'lying-fsync',
 ])
 /** No replication factor survives this without an fsync before the acknowledgement. */
-const ALWAYS_OVER: ReadonlySet<FaultKind> = new Set(['power-cut-all'])
-const ADMIN_KINDS: ReadonlySet<FaultKind> = new Set([
+const ALWAYS_OVER: ReadonlySet<ClusterFaultKind> = new Set(['power-cut-all'])
+const ADMIN_KINDS: ReadonlySet<ClusterFaultKind> = new Set([
   'elect-preferred',
   'create-partitions',
   'recreate-topic',
@@ -58,7 +58,7 @@ const ADMIN_KINDS: ReadonlySet<FaultKind> = new Set([
 
 export interface FaultOptions {
   readonly isOverBudget: boolean
-  readonly enabled: ReadonlySet<FaultKind>
+  readonly enabled: ReadonlySet<ClusterFaultKind>
   readonly chaosMs: number
   /** The share of rounds without faults. */
   readonly calmPermille: number
@@ -73,8 +73,8 @@ export function enabledKinds(
   sampler: Sampler,
   { recreatedPermille }: { readonly recreatedPermille: number },
   { properties }: ClusterPlan,
-): ReadonlySet<FaultKind> {
-  const permilleOf = (kind: FaultKind): number => {
+): ReadonlySet<ClusterFaultKind> {
+  const permilleOf = (kind: ClusterFaultKind): number => {
     if (kind === 'recreate-topic') return recreatedPermille
     // A node cannot outlive its only log directory.
     if (kind === 'log-dir-failure' && properties['log.dirs'] === undefined) return 0
@@ -166,13 +166,13 @@ function dataLossRound(
   return [{ ...row, target, atMs: 0, ...(fault.untilMs !== undefined && { untilMs: lengthMs }) }]
 }
 
-function isPlain(kind: FaultKind, options: FaultOptions): boolean {
+function isPlain(kind: ClusterFaultKind, options: FaultOptions): boolean {
   if (options.isOverBudget) return true
   return !DATA_LOSS_KINDS.has(kind) && !ALWAYS_OVER.has(kind)
 }
 
 /** Votes are synced before they count, so a voter survives a power cut but no other data loss. */
-function isSafeFor(kind: FaultKind, { cluster }: FaultScope): boolean {
+function isSafeFor(kind: ClusterFaultKind, { cluster }: FaultScope): boolean {
   return kind === 'power-cut' || cluster.layout === 'separate'
 }
 
@@ -181,7 +181,7 @@ function aPair(
   { enabled }: FaultOptions,
   losesData: boolean,
 ): FaultCombination | null {
-  const isEnabled = (kind: FaultKind): boolean => enabled.has(kind)
+  const isEnabled = (kind: ClusterFaultKind): boolean => enabled.has(kind)
   // Data-loss rounds are rare, so one enabled kind is enough to allow a pair.
   const possible = FAULT_COMBINATIONS.filter((pair) => pair.losesData === losesData).filter(
     ({ kinds }) => (losesData ? kinds.some(isEnabled) : kinds.every(isEnabled)),
@@ -205,7 +205,11 @@ function rowsOf(
 function oneFault(
   sampler: Sampler,
   scope: FaultScope,
-  of: { readonly kind: FaultKind; readonly lengthMs: number; readonly options: FaultOptions },
+  of: {
+    readonly kind: ClusterFaultKind
+    readonly lengthMs: number
+    readonly options: FaultOptions
+  },
 ): Fault {
   const { kind, lengthMs, options } = of
   const atMs = sampler.between('at', 0, Math.floor(lengthMs / 2))

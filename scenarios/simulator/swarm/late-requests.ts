@@ -1,10 +1,10 @@
 import type { Fault } from '../plan/fault.ts'
-import type { FaultKind } from '../../../failures/faults/index.ts'
+import type { ClusterFaultKind } from '../../../failures/faults/index.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
 import type { WorkloadPlan } from '../plan/workload-plan.ts'
 
 /** Faults that never delay a request: it is handled promptly or not at all. */
-const PROMPT: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const PROMPT: ReadonlySet<ClusterFaultKind> = new Set<ClusterFaultKind>([
   'crash',
   'power-cut',
   'power-cut-all',

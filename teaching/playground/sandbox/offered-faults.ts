@@ -4,7 +4,7 @@ import {
   faultName,
   FAULTS,
   findMissingCapability,
-  type FaultKind,
+  type ClusterFaultKind,
 } from '../../../failures/faults/index.ts'
 import { SIMULATED_CAPABILITIES } from '../../../scenarios/simulator/cluster/sim-fault-cluster.ts'
 import type { OfferedFault } from '../../model/sandbox.ts'
@@ -15,7 +15,7 @@ const CAPABILITIES = SIMULATED_CAPABILITIES.filter(
 )
 
 /** An action has no parameters. */
-export const OFFERED_KINDS: readonly FaultKind[] = FAULT_KINDS.filter(
+export const OFFERED_KINDS: readonly ClusterFaultKind[] = FAULT_KINDS.filter(
   (kind) =>
     findMissingCapability(kind, CAPABILITIES) === undefined &&
     Object.values(FAULTS[kind].params ?? {}).every(({ type }) => type === 'optional'),

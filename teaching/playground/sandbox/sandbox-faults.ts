@@ -5,17 +5,17 @@ import {
   faultName,
   FAULTS,
   splitTargets,
-  type FaultKind,
+  type ClusterFaultKind,
 } from '../../../failures/faults/index.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { OFFERED_KINDS } from './offered-faults.ts'
 
-const PAUSES: readonly FaultKind[] = ['pause', 'client-pause']
-const OUTAGES: readonly FaultKind[] = [
+const PAUSES: readonly ClusterFaultKind[] = ['pause', 'client-pause']
+const OUTAGES: readonly ClusterFaultKind[] = [
   'client-crash',
   ...FAULT_KINDS.filter((kind) => FAULTS[kind].needs.includes('processes')),
 ]
-const NETWORK_PARTITIONS: readonly FaultKind[] = ['cut', 'hold']
+const NETWORK_PARTITIONS: readonly ClusterFaultKind[] = ['cut', 'hold']
 
 /** Breaks and repairs machines with the backend's faults. It also ends those of a scenario. */
 export class SandboxFaults {
@@ -185,11 +185,11 @@ export class SandboxFaults {
     this.#backend.inject(fault)
   }
 
-  #undo(name: string, kinds: readonly FaultKind[]): void {
+  #undo(name: string, kinds: readonly ClusterFaultKind[]): void {
     for (const fault of this.#active(name, kinds)) this.#backend.undo(fault)
   }
 
-  #active(name: string, kinds: readonly FaultKind[]): readonly Fault[] {
+  #active(name: string, kinds: readonly ClusterFaultKind[]): readonly Fault[] {
     return this.#backend.activeFaults
       .filter(({ row, node }) => (node === name || node === 'all') && kinds.includes(row.kind))
       .map(({ row }) => row)

@@ -5,7 +5,7 @@ import {
   FAULT_KINDS,
   FAULTS,
   findMissingCapability,
-  type FaultKind,
+  type ClusterFaultKind,
 } from '../../../failures/faults/table.ts'
 import type { Fault } from '../../../scenarios/simulator/plan/fault.ts'
 import { SIMULATED_CAPABILITIES } from '../../../scenarios/simulator/cluster/sim-fault-cluster.ts'
@@ -99,7 +99,7 @@ describe('a run', () => {
 })
 
 /** The extra fields that a kind of fault needs to have an effect. */
-const ROWS: Partial<Record<FaultKind, Partial<Fault>>> = {
+const ROWS: Partial<Record<ClusterFaultKind, Partial<Fault>>> = {
   'slow-node': { params: { factor: 100 } },
   'stale-disk': { target: 'follower(t-0,0)', params: { ageMs: 400 } },
   'wipe-disk': { target: 'follower(t-0,0)' },

@@ -8,7 +8,7 @@ import { fixtureFaultCluster } from '../../../fixture/internal.ts'
 import type { FaultStep, FaultObserver } from '../../../failures/faults/definition.ts'
 import { applyFault, isApplied } from '../../../failures/faults/inject.ts'
 import { fromPromise, toPromise } from '../../../failures/faults/steps.ts'
-import { FAULTS, type FaultKind } from '../../../failures/faults/table.ts'
+import { FAULTS, type ClusterFaultKind } from '../../../failures/faults/table.ts'
 import { RACK_AWARE } from '../../../scenarios/chaos/faults/maintenance-cluster.ts'
 import type { Properties } from '../../../src/client/index.ts'
 import { poll } from '../../../src/real/until.ts'
@@ -77,7 +77,7 @@ export class Site {
   }
 
   /** Applies the fault, and undoes it if it lasts. Records must flow after each. */
-  async undergo(kind: FaultKind, params?: Readonly<Record<string, unknown>>): Promise<void> {
+  async undergo(kind: ClusterFaultKind, params?: Readonly<Record<string, unknown>>): Promise<void> {
     const target = FAULTS[kind].targets === 'topic' ? INPUT : '1'
     if (kind === 'recreate-topic') await this.#raiseLeaderEpochs()
 

@@ -28,4 +28,4 @@ export const CAPABILITIES = {
   dependencies: { text: '"dependencies"', isMet: (each) => dependencyNames(each).length > 0 },
 } as const satisfies Record<string, Requirement>
 
-export type Capability = keyof typeof CAPABILITIES
+export type ScenarioCapability = keyof typeof CAPABILITIES

@@ -2,9 +2,9 @@ import { KafketteError, messageOf } from '../../../../src/base/errors.ts'
 import { nonEmptyString } from '../../../../src/base/value-schema.ts'
 import type { CustomFault } from '../../scenario.ts'
 import { DEFAULT_MS, durationMs } from '../fault-context.ts'
-import type { FaultDefinition } from './definition.ts'
+import type { ScenarioFaultDefinition } from './definition.ts'
 
-export const CUSTOM_FAULT: FaultDefinition<CustomFault> = {
+export const CUSTOM_FAULT: ScenarioFaultDefinition<CustomFault> = {
   name: 'custom',
   effect: "Calls the scenario's own function, and later the function that it returns.",
   needs: [],

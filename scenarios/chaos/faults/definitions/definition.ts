@@ -5,11 +5,11 @@ import type { Witness } from '../../report.ts'
 import type { Scenario, ScheduledFault } from '../../scenario.ts'
 import type { AppFaults } from '../app-faults.ts'
 import type { BatchFaults } from '../batch-faults.ts'
-import type { Firing, InjectorOptions } from '../fault-context.ts'
+import type { FaultContext, InjectorOptions } from '../fault-context.ts'
 import type { killIfAhead } from '../kill-if-ahead.ts'
 import type { ServiceFaults } from '../service-faults.ts'
 import type { WorkerFaults } from '../worker-faults.ts'
-import type { Capability } from './capabilities.ts'
+import type { ScenarioCapability } from './capabilities.ts'
 
 /** The parts of a run that keep state between faults. */
 export interface Injectors {
@@ -23,7 +23,7 @@ export interface Injectors {
   readonly workers: WorkerFaults
 }
 
-export interface FaultDefinition<Fault extends ScheduledFault = ScheduledFault> {
+export interface ScenarioFaultDefinition<Fault extends ScheduledFault = ScheduledFault> {
   /** The value of `fault` in a scenario file. */
   readonly name: string
   /** The fields that select this definition among those with the same name. */
@@ -34,7 +34,7 @@ export interface FaultDefinition<Fault extends ScheduledFault = ScheduledFault> 
   readonly effect: string
   /** The kinds of `kafkette chaos --faults` that inject it. Its name is an alias for them. */
   readonly kinds?: readonly string[]
-  readonly needs: readonly Capability[]
+  readonly needs: readonly ScenarioCapability[]
   /** Its fields, apart from those of the trigger. */
   readonly params?: v.ObjectEntries
   /** Whether it accepts `for`. */
@@ -45,16 +45,16 @@ export interface FaultDefinition<Fault extends ScheduledFault = ScheduledFault> 
   readonly endsProcess?: true
 
   /** The further capabilities that some values of its parameters need. */
-  alsoNeeds?(fault: Fault): readonly Capability[]
+  alsoNeeds?(fault: Fault): readonly ScenarioCapability[]
   /** Checks the rules that `params` and `needs` cannot express. */
   findProblem?(fault: Fault, scenario: Scenario): string | null
-  findWindowsObstacle?(fault: Fault, scenario: Scenario): string | null
+  findWindowsLimitation?(fault: Fault, scenario: Scenario): string | null
   /** The feature of Kafka that it uses, if an older release lacks it. */
   findFeature?(fault: Fault): { readonly feature: string; readonly since: ReleaseName } | null
   /** The sentence for reports, without the trigger. */
   describe(fault: Fault): string
   /** Applies and undoes the fault. Resolves with null, or with the reason why it did not apply. */
-  inject?(fault: Fault, firing: Firing, injectors: Injectors): Promise<string | null>
+  inject?(fault: Fault, context: FaultContext, injectors: Injectors): Promise<string | null>
   /** Replaces `inject` for a fault that has no trigger, and stays armed beside the others. */
   readonly watch?: typeof killIfAhead
 }
@@ -67,7 +67,9 @@ type FaultNamed<Name, Fault = ScheduledFault> = Fault extends { readonly fault: 
 
 /** Gives the methods of a definition the public type of the fault with that name. */
 export function defineFault<Name extends Extract<ScheduledFault['fault'], string>>(
-  definition: FaultDefinition<Extract<FaultNamed<Name>, ScheduledFault>> & { readonly name: Name },
-): FaultDefinition {
+  definition: ScenarioFaultDefinition<Extract<FaultNamed<Name>, ScheduledFault>> & {
+    readonly name: Name
+  },
+): ScenarioFaultDefinition {
   return definition
 }

@@ -11,12 +11,12 @@ import {
 import type { BacklogFault } from '../../scenario.ts'
 import { describePosition } from '../../verdict/delivery.ts'
 import { CODECS } from '../fault-kinds.ts'
-import type { Firing, InjectorOptions } from '../fault-context.ts'
+import type { FaultContext, InjectorOptions } from '../fault-context.ts'
 import { addPartition } from '../new-partition.ts'
 import { lacksGracefulStop, NO_SIGTERM } from '../platform-limits.ts'
 import { applyRetention, compactInput } from '../topic-faults.ts'
-import type { Capability } from './capabilities.ts'
-import { defineFault, type FaultDefinition } from './definition.ts'
+import type { ScenarioCapability } from './capabilities.ts'
+import { defineFault, type ScenarioFaultDefinition } from './definition.ts'
 
 type Interrupted = Pick<BacklogFault, 'interrupt'>
 
@@ -36,7 +36,7 @@ const transactionList = v.pipe(
   v.maxLength(40, 'expected at most 40 transactions'),
 )
 
-export const INPUT_FAULTS: readonly FaultDefinition[] = [
+export const INPUT_FAULTS: readonly ScenarioFaultDefinition[] = [
   defineFault({
     name: 'aborted-input',
     effect: 'Writes an input record in a transaction that is aborted.',
@@ -44,8 +44,8 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     needs: ['input'],
     findFeature: () => TRANSACTIONS,
     describe: () => 'Abort a transaction on the input topic',
-    inject: (_, firing, { options }) =>
-      writeExtras(options, firing, 'abort', 'A transaction is aborted after it wrote'),
+    inject: (_, context, { options }) =>
+      writeExtras(options, context, 'abort', 'A transaction is aborted after it wrote'),
   }),
   defineFault({
     name: 'duplicate-input',
@@ -53,8 +53,8 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     kinds: ['duplicate-input'],
     needs: ['input'],
     describe: () => 'Write input records again',
-    inject: (_, firing, { options }) =>
-      writeExtras(options, firing, 'duplicate', 'Input is written again'),
+    inject: (_, context, { options }) =>
+      writeExtras(options, context, 'duplicate', 'Input is written again'),
   }),
   defineFault({
     name: 'backlog',
@@ -64,7 +64,7 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     params: { records: v.optional(integer(1, 20_000)), interrupt: interruption },
     alsoNeeds: listInterruptNeeds,
     describe: (fault) => `Build a backlog${describeInterrupt(fault)}`,
-    inject: (fault, firing, { batches }) => batches.backlog(fault, firing),
+    inject: (fault, context, { batches }) => batches.backlog(fault, context),
   }),
   defineFault({
     name: 'transactional-input',
@@ -84,7 +84,7 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     findFeature: () => TRANSACTIONS,
     describe: ({ aborts }) =>
       `Write input in transactions${aborts === true ? ', and abort some' : ''}`,
-    inject: (fault, firing, { batches }) => batches.transactions(fault, firing),
+    inject: (fault, context, { batches }) => batches.transactions(fault, context),
   }),
   defineFault({
     name: 'compressed-input',
@@ -96,7 +96,7 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     findFeature: ({ codecs = [] }) =>
       codecs.includes('zstd') ? { feature: 'zstd', since: '2.1' } : null,
     describe: (fault) => `Compress the input${describeInterrupt(fault)}`,
-    inject: (fault, firing, { batches }) => batches.compress(fault, firing),
+    inject: (fault, context, { batches }) => batches.compress(fault, context),
   }),
   defineFault({
     name: 'compaction',
@@ -105,7 +105,7 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     needs: CONTROLS_INPUT,
     params: { lenient: flag },
     describe: () => 'Compact the input',
-    inject: (fault, firing, { options }) => compactInput(options, fault, firing),
+    inject: (fault, context, { options }) => compactInput(options, fault, context),
   }),
   defineFault({
     name: 'retention',
@@ -114,11 +114,11 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     needs: CONTROLS_INPUT,
     params: { restart: flag },
     alsoNeeds: ({ restart }) => (restart === true ? ['application'] : []),
-    findWindowsObstacle: ({ restart }, scenario) =>
+    findWindowsLimitation: ({ restart }, scenario) =>
       restart === true && lacksGracefulStop(scenario) ? NO_SIGTERM : null,
     describe: ({ restart }) =>
       `Delete the input beyond the committed offsets${restart === true ? ' during a restart' : ''}`,
-    inject: (fault, firing, { options }) => applyRetention(options, fault, firing),
+    inject: (fault, context, { options }) => applyRetention(options, fault, context),
   }),
   defineFault({
     name: 'new-partition',
@@ -126,11 +126,13 @@ export const INPUT_FAULTS: readonly FaultDefinition[] = [
     kinds: ['new-partition'],
     needs: CONTROLS_INPUT,
     describe: () => 'Add an input partition',
-    inject: (_, firing, { options }) => addPartition(options, firing),
+    inject: (_, context, { options }) => addPartition(options, context),
   }),
 ]
 
-function listInterruptNeeds({ interrupt = 'rebalance' }: Interrupted): readonly Capability[] {
+function listInterruptNeeds({
+  interrupt = 'rebalance',
+}: Interrupted): readonly ScenarioCapability[] {
   return interrupt === 'rebalance' ? [] : ['application']
 }
 
@@ -140,7 +142,7 @@ function describeInterrupt({ interrupt }: Interrupted): string {
 
 async function writeExtras(
   { feed }: InjectorOptions,
-  { number, log, witness }: Firing,
+  { number, log, witness }: FaultContext,
   how: 'abort' | 'duplicate',
   action: string,
 ): Promise<string | null> {

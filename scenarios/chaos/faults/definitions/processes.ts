@@ -5,7 +5,7 @@ import { commandOf, requestsOf } from '../../scenario-fields.ts'
 import type { Scenario } from '../../scenario.ts'
 import { killIfAhead } from '../kill-if-ahead.ts'
 import { hasJavaWorkers, NO_SENDER, NO_SIGSTOP, NO_SIGTERM } from '../platform-limits.ts'
-import { defineFault, type FaultDefinition } from './definition.ts'
+import { defineFault, type ScenarioFaultDefinition } from './definition.ts'
 
 const APP = { when: { target: 'app' }, needs: ['application'], lasts: true } as const
 const WORKER = { when: { target: 'worker' }, needs: ['workers'], lasts: true } as const
@@ -16,11 +16,11 @@ export const NO_EVICTION = { evict: v.optional(v.never('"evict" requires target 
 
 /** Our own workers are stopped and paused by a message. */
 const forJavaWorkers =
-  (obstacle: string) =>
+  (limitation: string) =>
   (_: unknown, scenario: Scenario): string | null =>
-    hasJavaWorkers(scenario) ? obstacle : null
+    hasJavaWorkers(scenario) ? limitation : null
 
-export const PROCESS_FAULTS: readonly FaultDefinition[] = [
+export const PROCESS_FAULTS: readonly ScenarioFaultDefinition[] = [
   defineFault({
     name: 'kill',
     ...APP,
@@ -29,10 +29,10 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     kinds: ['app-kill'],
     params: NOT_UNREPLICATED,
     endsProcess: true,
-    findWindowsObstacle: (fault, scenario) =>
+    findWindowsLimitation: (fault, scenario) =>
       requestsOf(fault).length > 0 && (commandOf(scenario)?.instances ?? 1) > 1 ? NO_SENDER : null,
     describe: () => 'Kill the application',
-    inject: (fault, firing, { app }) => app.signal(fault, firing),
+    inject: (fault, context, { app }) => app.signal(fault, context),
   }),
   defineFault({
     name: 'stop',
@@ -40,9 +40,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     effect: 'Sends SIGTERM to an instance of the application, and restarts it.',
     kinds: ['app-stop'],
     endsProcess: true,
-    findWindowsObstacle: () => NO_SIGTERM,
+    findWindowsLimitation: () => NO_SIGTERM,
     describe: () => 'Stop the application',
-    inject: (fault, firing, { app }) => app.signal(fault, firing),
+    inject: (fault, context, { app }) => app.signal(fault, context),
   }),
   defineFault({
     name: 'pause',
@@ -51,9 +51,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     effect: 'Suspends an instance of the application.',
     kinds: ['app-pause'],
     params: { evict: v.optional(boolean) },
-    findWindowsObstacle: () => NO_SIGSTOP,
+    findWindowsLimitation: () => NO_SIGSTOP,
     describe: ({ evict }) => `${evict === true ? 'Evict and pause' : 'Pause'} the application`,
-    inject: (fault, firing, { app }) => app.signal(fault, firing),
+    inject: (fault, context, { app }) => app.signal(fault, context),
   }),
   defineFault({
     name: 'rolling-restart',
@@ -62,9 +62,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     kinds: ['app-restart'],
     needs: ['application'],
     endsProcess: true,
-    findWindowsObstacle: () => NO_SIGTERM,
+    findWindowsLimitation: () => NO_SIGTERM,
     describe: () => 'Restart each instance in turn',
-    inject: (fault, firing, { app }) => app.rollingRestart({ ...fault, fault: 'stop' }, firing),
+    inject: (fault, context, { app }) => app.rollingRestart({ ...fault, fault: 'stop' }, context),
   }),
   defineFault({
     name: 'scale-out',
@@ -72,9 +72,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     kinds: ['scale'],
     needs: ['requests', 'application'],
     witness: 'reassigned',
-    findWindowsObstacle: () => NO_SENDER,
+    findWindowsLimitation: () => NO_SENDER,
     describe: () => 'Add an instance',
-    inject: (_, firing, { app }) => app.scaleOut(firing),
+    inject: (_, context, { app }) => app.scaleOut(context),
   }),
   defineFault({
     name: 'scale-in',
@@ -82,9 +82,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     needs: ['application'],
     witness: 'reassigned',
     endsProcess: true,
-    findWindowsObstacle: () => NO_SENDER,
+    findWindowsLimitation: () => NO_SENDER,
     describe: () => 'Remove the added instance',
-    inject: (_, firing, { app }) => app.scaleIn(firing),
+    inject: (_, context, { app }) => app.scaleIn(context),
   }),
   defineFault({
     name: 'kill-if-ahead',
@@ -102,7 +102,7 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     params: NOT_UNREPLICATED,
     endsProcess: true,
     describe: () => 'Kill the worker',
-    inject: (fault, firing, { workers }) => workers.signal(fault, firing),
+    inject: (fault, context, { workers }) => workers.signal(fault, context),
   }),
   defineFault({
     name: 'stop',
@@ -110,9 +110,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     effect: 'Shuts down a Connect worker, and restarts it.',
     kinds: ['worker-stop'],
     endsProcess: true,
-    findWindowsObstacle: forJavaWorkers(NO_SIGTERM),
+    findWindowsLimitation: forJavaWorkers(NO_SIGTERM),
     describe: () => 'Stop the worker',
-    inject: (fault, firing, { workers }) => workers.signal(fault, firing),
+    inject: (fault, context, { workers }) => workers.signal(fault, context),
   }),
   defineFault({
     name: 'pause',
@@ -120,9 +120,9 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     effect: 'Suspends a Connect worker until its tasks have moved.',
     kinds: ['worker-pause'],
     params: NO_EVICTION,
-    findWindowsObstacle: forJavaWorkers(NO_SIGSTOP),
+    findWindowsLimitation: forJavaWorkers(NO_SIGSTOP),
     describe: () => 'Pause the worker',
-    inject: (fault, firing, { workers }) => workers.signal(fault, firing),
+    inject: (fault, context, { workers }) => workers.signal(fault, context),
   }),
   defineFault({
     name: 'restart-task',
@@ -131,7 +131,7 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     needs: ['workers'],
     endsProcess: true,
     describe: () => 'Restart the task',
-    inject: (_, firing, { workers }) => workers.restartTasks(firing),
+    inject: (_, context, { workers }) => workers.restartTasks(context),
   }),
   defineFault({
     name: 'rebalance',
@@ -141,7 +141,7 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     needs: ['workers'],
     witness: 'reassigned',
     describe: () => 'Force a rebalance of the workers',
-    inject: (_, firing, { workers }) => workers.rebalance(firing),
+    inject: (_, context, { workers }) => workers.rebalance(context),
   }),
   defineFault({
     name: 'rebalance',
@@ -151,6 +151,6 @@ export const PROCESS_FAULTS: readonly FaultDefinition[] = [
     params: { target: v.optional(oneOf(['workers'])) },
     witness: 'reassigned',
     describe: () => 'Force a rebalance',
-    inject: (fault, firing, { app }) => app.rebalance(fault, firing),
+    inject: (fault, context, { app }) => app.rebalance(fault, context),
   }),
 ]

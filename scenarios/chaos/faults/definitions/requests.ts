@@ -27,7 +27,7 @@ import { describeTopic } from '../describe-trigger.ts'
 import { NO_SIGTERM } from '../platform-limits.ts'
 import { InterruptedRecovery, RECOVERY_CAUSES } from '../recovery-faults.ts'
 import { describeDependencyFault } from '../service-faults.ts'
-import { defineFault, type FaultDefinition } from './definition.ts'
+import { defineFault, type ScenarioFaultDefinition } from './definition.ts'
 
 const RECOVERY_EFFECTS = {
   delay: 'Delay requests',
@@ -45,14 +45,14 @@ const dependencyEffect = v.lazy((input) =>
     : oneOf(['refuse', 'reset-before', 'reset-after', 'delay']),
 )
 
-export const REQUEST_FAULTS: readonly FaultDefinition[] = [
+export const REQUEST_FAULTS: readonly ScenarioFaultDefinition[] = [
   defineFault({
     name: 'lost-request',
     effect: 'Closes the connection of one request before the broker processes it.',
     needs: ['requests'],
     findProblem: ({ before }) => (before === undefined ? '"lost-request" requires "before"' : null),
     describe: () => 'Drop the connection',
-    inject: (fault, firing, { services }) => services.dropRequest(fault, firing),
+    inject: (fault, context, { services }) => services.dropRequest(fault, context),
   }),
   defineFault({
     name: 'lost-response',
@@ -61,7 +61,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: ['requests'],
     findProblem: ({ after }) => (after === undefined ? '"lost-response" requires "after"' : null),
     describe: () => 'Drop the response',
-    inject: (fault, firing, { services }) => services.dropRequest(fault, firing),
+    inject: (fault, context, { services }) => services.dropRequest(fault, context),
   }),
   defineFault({
     name: 'delay',
@@ -71,7 +71,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     findProblem: (fault) =>
       requestsOf(fault).length > 0 ? null : '"delay" requires "before" or "after"',
     describe: () => 'Stall the connection',
-    inject: (fault, firing, { services }) => services.delayRequest(fault, firing),
+    inject: (fault, context, { services }) => services.delayRequest(fault, context),
   }),
   defineFault({
     name: 'error',
@@ -87,14 +87,14 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     },
     describe: ({ api, topic, error }) =>
       `Fail ${[api].flat().join(', ')} requests${describeTopic(topic)} with ${error}`,
-    inject: (fault, firing, { services }) => services.error(fault, firing),
+    inject: (fault, context, { services }) => services.error(fault, context),
   }),
   defineFault({
     name: 'rejected-write',
     effect: 'Rejects single Produce requests, which later ones can overtake.',
     needs: ['requests'],
     describe: () => 'Reject single Produce requests',
-    inject: (_, firing, { services }) => services.rejectWrites(firing),
+    inject: (_, context, { services }) => services.rejectWrites(context),
   }),
   defineFault({
     name: 'slow-brokers',
@@ -104,7 +104,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     params: { delayMs: v.optional(positiveMs) },
     lasts: true,
     describe: () => 'Slow down the brokers',
-    inject: (fault, firing, { services }) => services.slowBrokers(fault, firing),
+    inject: (fault, context, { services }) => services.slowBrokers(fault, context),
   }),
   defineFault({
     name: 'min-isr',
@@ -122,7 +122,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: [],
     params: { target: oneOf(['brokers', 'app']) },
     describe: () => 'Restart each broker in turn',
-    inject: (_, firing, injectors) => restartBrokers(firing, injectors),
+    inject: (_, context, injectors) => restartBrokers(context, injectors),
   }),
   defineFault({
     name: 'idle-reset',
@@ -130,7 +130,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     kinds: ['idle-reset'],
     needs: ['connections'],
     describe: () => 'Reset idle connections',
-    inject: (_, firing, { options }) => resetIdle(options, firing),
+    inject: (_, context, { options }) => resetIdle(options, context),
   }),
   defineFault({
     name: 'idle-drop',
@@ -139,7 +139,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: ['connections'],
     params: { lenient: v.optional(boolean) },
     describe: () => 'Drop an idle connection silently',
-    inject: (fault, firing, { options }) => dropIdle(options, fault, firing),
+    inject: (fault, context, { options }) => dropIdle(options, fault, context),
   }),
   defineFault({
     name: 'reauthentication',
@@ -148,7 +148,7 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     needs: [],
     findFeature: () => ({ feature: 're-authentication', since: '2.2' }),
     describe: () => 'Let SASL sessions expire',
-    inject: (_, firing, { options }) => awaitReauthentication(options, firing),
+    inject: (_, context, { options }) => awaitReauthentication(options, context),
   }),
   defineFault({
     name: 'interrupted-recovery',
@@ -166,8 +166,8 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     },
     describe: ({ effect, cause }) =>
       `${RECOVERY_EFFECTS[effect]} during the recovery from ${RECOVERY_CAUSES[cause]}`,
-    inject: (fault, firing, { options, app }) =>
-      new InterruptedRecovery(options, firing).run(fault, app),
+    inject: (fault, context, { options, app }) =>
+      new InterruptedRecovery(options, context).run(fault, app),
   }),
   defineFault({
     name: 'registry-outage',
@@ -175,12 +175,12 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
     kinds: ['registry-outage'],
     needs: ['registry'],
     lasts: true,
-    findWindowsObstacle: (_, scenario) => (commandOf(scenario) === null ? null : NO_SIGTERM),
+    findWindowsLimitation: (_, scenario) => (commandOf(scenario) === null ? null : NO_SIGTERM),
     describe: () => 'Restart the application while the registry is down',
-    inject: (fault, firing, { services, app }) => {
+    inject: (fault, context, { services, app }) => {
       // The restart alone is not the outage, so it must not mark the fault as fired.
-      const quiet = { ...firing, held: null, log: () => undefined, witness: () => undefined }
-      return services.registryOutage(fault, firing, () =>
+      const quiet = { ...context, held: null, log: () => undefined, witness: () => undefined }
+      return services.registryOutage(fault, context, () =>
         app.signal({ fault: 'stop', target: 'app' }, quiet),
       )
     },
@@ -200,6 +200,6 @@ export const REQUEST_FAULTS: readonly FaultDefinition[] = [
       return `only the HTTP sink, ${SINK_URL}, can respond with a status`
     },
     describe: describeDependencyFault,
-    inject: (fault, firing, { services }) => services.dependency(fault, firing),
+    inject: (fault, context, { services }) => services.dependency(fault, context),
   }),
 ]

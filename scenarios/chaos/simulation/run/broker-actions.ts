@@ -8,7 +8,13 @@ import {
   type Steps,
 } from '../../../../failures/faults/index.ts'
 import { present } from '../../../../src/base/assert.ts'
-import { DOWN_MS, UNREPLICATED_MS, WORK_MS, type Firing, type Injection } from './fault-actions.ts'
+import {
+  DOWN_MS,
+  UNREPLICATED_MS,
+  WORK_MS,
+  type SimFaultContext,
+  type Injection,
+} from './fault-actions.ts'
 
 /** Is filled in without a promise, whose turn would change the order of events in a trace. */
 interface Applied {
@@ -16,57 +22,57 @@ interface Applied {
   isOver: boolean
 }
 
-export function loseBroker(firing: Firing): Injection {
-  return onBroker(firing, 'stopped replicating, and was then killed', async (broker) => {
-    const heal = isolate(firing, broker)
-    await firing.clock.sleep(UNREPLICATED_MS)
+export function loseBroker(context: SimFaultContext): Injection {
+  return onBroker(context, 'stopped replicating, and was then killed', async (broker) => {
+    const heal = isolate(context, broker)
+    await context.clock.sleep(UNREPLICATED_MS)
 
-    const killed = killBroker(firing, broker)
-    await firing.clock.sleep(DOWN_MS)
+    const killed = killBroker(context, broker)
+    await context.clock.sleep(DOWN_MS)
 
     heal()
-    startBroker(firing, broker, killed)
+    startBroker(context, broker, killed)
   })
 }
 
-export function restartBroker(firing: Firing): Injection {
-  return onBroker(firing, 'began to shut down', async (broker) => {
-    const stopped = apply(firing, broker, { kind: 'shutdown' })
-    await firing.clock.until(Infinity, () => stopped.isOver, WORK_MS)
+export function restartBroker(context: SimFaultContext): Injection {
+  return onBroker(context, 'began to shut down', async (broker) => {
+    const stopped = apply(context, broker, { kind: 'shutdown' })
+    await context.clock.until(Infinity, () => stopped.isOver, WORK_MS)
 
-    firing.kafka.fence(broker)
-    await firing.clock.sleep(DOWN_MS)
-    startBroker(firing, broker, stopped)
+    context.kafka.fence(broker)
+    await context.clock.sleep(DOWN_MS)
+    startBroker(context, broker, stopped)
   })
 }
 
 /** Clients still reach the broker, which does not know that it has been replaced as a leader. */
-export function isolateBroker(firing: Firing): Injection {
-  return onBroker(firing, 'was cut off from the cluster', async (broker) => {
-    const heal = isolate(firing, broker)
-    firing.kafka.fence(broker)
-    await firing.clock.sleep(DOWN_MS)
+export function isolateBroker(context: SimFaultContext): Injection {
+  return onBroker(context, 'was cut off from the cluster', async (broker) => {
+    const heal = isolate(context, broker)
+    context.kafka.fence(broker)
+    await context.clock.sleep(DOWN_MS)
 
-    firing.log(`Broker ${broker} reaches the cluster again`, true)
+    context.log(`Broker ${broker} reaches the cluster again`, true)
     heal()
   })
 }
 
-export function loseFollowers(firing: Firing): Injection {
-  const injection = onBroker(firing, 'lost all of its followers', async (leader) => {
-    const followers = firing.kafka.cluster.nodes
+export function loseFollowers(context: SimFaultContext): Injection {
+  const injection = onBroker(context, 'lost all of its followers', async (leader) => {
+    const followers = context.kafka.cluster.nodes
       .filter(({ isBroker, nodeId }) => isBroker && nodeId !== leader)
-      .map(({ nodeId }) => ({ nodeId, killed: killBroker(firing, nodeId) }))
+      .map(({ nodeId }) => ({ nodeId, killed: killBroker(context, nodeId) }))
 
-    await firing.clock.sleep(DOWN_MS)
-    for (const { nodeId, killed } of followers) startBroker(firing, nodeId, killed)
+    await context.clock.sleep(DOWN_MS)
+    for (const { nodeId, killed } of followers) startBroker(context, nodeId, killed)
   })
 
   return { ...injection, fate: { kind: 'delay', delayMs: UNREPLICATED_MS } }
 }
 
 function onBroker(
-  { clock, kafka, point, text }: Firing,
+  { clock, kafka, point, text }: SimFaultContext,
   event: string,
   act: (broker: number) => Promise<void>,
 ): Injection {
@@ -82,7 +88,11 @@ function onBroker(
   }
 }
 
-function apply({ kafka }: Firing, broker: number, fault: Omit<FaultRequest, 'target'>): Applied {
+function apply(
+  { kafka }: SimFaultContext,
+  broker: number,
+  fault: Omit<FaultRequest, 'target'>,
+): Applied {
   const target = kafka.cluster.machineOf(broker).name
   const applied: Applied = { effect: null, isOver: false }
 
@@ -97,25 +107,25 @@ function apply({ kafka }: Firing, broker: number, fault: Omit<FaultRequest, 'tar
 }
 
 /** Blocks the traffic between a broker and the other nodes. The result restores it. */
-function isolate(firing: Firing, broker: number): () => void {
-  const { effect } = apply(firing, broker, { kind: 'cut', params: { peers: 'nodes' } })
+function isolate(context: SimFaultContext, broker: number): () => void {
+  const { effect } = apply(context, broker, { kind: 'cut', params: { peers: 'nodes' } })
 
   return () => {
     // The trace hashes of released `Rerun` lines have the links heal in the network's own order.
-    firing.kafka.cluster.world.network.healAll()
+    context.kafka.cluster.world.network.healAll()
     launch(effect?.undo?.())
   }
 }
 
-function killBroker(firing: Firing, broker: number): Applied {
-  firing.log(`Broker ${broker} is killed`)
-  const killed = apply(firing, broker, { kind: 'crash' })
+function killBroker(context: SimFaultContext, broker: number): Applied {
+  context.log(`Broker ${broker} is killed`)
+  const killed = apply(context, broker, { kind: 'crash' })
 
-  firing.kafka.fence(broker)
+  context.kafka.fence(broker)
   return killed
 }
 
-function startBroker({ log }: Firing, broker: number, { effect }: Applied): void {
+function startBroker({ log }: SimFaultContext, broker: number, { effect }: Applied): void {
   log(`Broker ${broker} restarts`, true)
   launch(effect?.undo?.())
 }

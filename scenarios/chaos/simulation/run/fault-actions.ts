@@ -41,7 +41,7 @@ export interface FaultStage {
   readonly hasInput: boolean
 }
 
-export interface Firing extends FaultStage, Occurrence {
+export interface SimFaultContext extends FaultStage, Occurrence {
   readonly history: Recorder
   readonly number: number
   readonly log: (text: string, isUndo?: boolean) => void
@@ -59,50 +59,50 @@ export interface Injection {
   readonly run?: () => Promise<unknown>
 }
 
-export function kill(firing: Firing): Injection {
-  return { description: between(firing, 'was killed'), run: () => restart(firing, 0) }
+export function kill(context: SimFaultContext): Injection {
+  return { description: between(context, 'was killed'), run: () => restart(context, 0) }
 }
 
-export function stop(firing: Firing): Injection {
-  return { description: between(firing, 'got SIGTERM'), run: () => restart(firing, GRACE_MS) }
+export function stop(context: SimFaultContext): Injection {
+  return { description: between(context, 'got SIGTERM'), run: () => restart(context, GRACE_MS) }
 }
 
-export function pause(firing: Firing): Injection {
+export function pause(context: SimFaultContext): Injection {
   return {
-    description: isLocal(firing.point)
-      ? `${firing.app.nameOf(firing.sender)} was paused and evicted after ${firing.text}`
-      : between(firing, 'was paused and evicted'),
-    run: () => makeZombie(firing),
+    description: isLocal(context.point)
+      ? `${context.app.nameOf(context.sender)} was paused and evicted after ${context.text}`
+      : between(context, 'was paused and evicted'),
+    run: () => makeZombie(context),
   }
 }
 
-export function rebalance(firing: Firing): Injection {
-  const { clock, kafka, sender } = firing
+export function rebalance(context: SimFaultContext): Injection {
+  const { clock, kafka, sender } = context
 
   return {
-    description: between(firing, 'was evicted from its groups'),
+    description: between(context, 'was evicted from its groups'),
     run: () => clock.sleep(0).then(() => kafka.evict(sender.instance.machine.name)),
   }
 }
 
-export function duplicateInput({ watched, number }: Firing): Injection {
+export function duplicateInput({ watched, number }: SimFaultContext): Injection {
   return {
     description: 'A producer wrote input records again',
     run: async () => (await watched).feed?.duplicate(number),
   }
 }
 
-function between({ app, sender, previous, text }: Firing, event: string): string {
+function between({ app, sender, previous, text }: SimFaultContext, event: string): string {
   return `${app.nameOf(sender)} ${event} ${previous === undefined ? '' : `after ${previous}, `}before ${text}`
 }
 
-async function restart({ app, sender, log }: Firing, graceMs: number): Promise<void> {
+async function restart({ app, sender, log }: SimFaultContext, graceMs: number): Promise<void> {
   await app.end(sender, graceMs)
   await app.replace(sender, () => log(`${app.nameOf(sender)} restarts`, true))
 }
 
-export function killInFlight(firing: Firing): Injection {
-  const { app, clock, sender, text, log } = firing
+export function killInFlight(context: SimFaultContext): Injection {
+  const { app, clock, sender, text, log } = context
 
   return {
     description: `When ${text}, the request hung for ${formatMs(IN_FLIGHT_MS)}, until the process was killed`,
@@ -112,14 +112,14 @@ export function killInFlight(firing: Firing): Injection {
       if (!sender.process.isAlive) return
 
       log(`${app.nameOf(sender)} is killed`)
-      await restart(firing, 0)
+      await restart(context, 0)
     },
   }
 }
 
 /** The other instances take over the partitions, and the paused process then continues as a zombie. */
-async function makeZombie(firing: Firing): Promise<void> {
-  const { app, kafka, clock, sender, log } = firing
+async function makeZombie(context: SimFaultContext): Promise<void> {
+  const { app, kafka, clock, sender, log } = context
   const { machine } = sender.instance
   if (machine.isPaused) return
 
@@ -127,49 +127,52 @@ async function makeZombie(firing: Firing): Promise<void> {
   await clock.sleep(UNREPLICATED_MS)
   kafka.evict(machine.name)
 
-  const extra = firing.mayAddInstance ? addInstance(firing) : null
-  await awaitWork(firing, app.serving)
+  const extra = context.mayAddInstance ? addInstance(context) : null
+  await awaitWork(context, app.serving)
 
   log(`${app.nameOf(sender)} resumes`, true)
   machine.resume()
   if (extra === null) return
 
   await clock.sleep(WORK_MS)
-  await removeInstance(firing, extra)
+  await removeInstance(context, extra)
 }
 
-export function scale(firing: Firing): Injection {
+export function scale(context: SimFaultContext): Injection {
   return {
-    description: `When ${firing.text}, another instance started`,
+    description: `When ${context.text}, another instance started`,
     run: async () => {
-      await firing.clock.sleep(0)
+      await context.clock.sleep(0)
 
-      const extra = addInstance(firing)
-      await awaitWork(firing, [extra])
-      await removeInstance(firing, extra)
+      const extra = addInstance(context)
+      await awaitWork(context, [extra])
+      await removeInstance(context, extra)
     },
   }
 }
 
-function addInstance({ app, log }: Firing): ProcessIncarnation {
+function addInstance({ app, log }: SimFaultContext): ProcessIncarnation {
   const extra = app.add(true)
   log(`${app.nameOf(extra)} starts`)
   return extra
 }
 
-async function removeInstance(firing: Firing, extra: ProcessIncarnation): Promise<void> {
+async function removeInstance(context: SimFaultContext, extra: ProcessIncarnation): Promise<void> {
   if (!extra.isRunning) return
 
-  firing.log(`${firing.app.nameOf(extra)} gets SIGTERM`, true)
-  await restart({ ...firing, sender: extra }, GRACE_MS)
+  context.log(`${context.app.nameOf(extra)} gets SIGTERM`, true)
+  await restart({ ...context, sender: extra }, GRACE_MS)
 }
 
-async function awaitWork(firing: Firing, processes: readonly ProcessIncarnation[]): Promise<void> {
-  const { clock } = firing
+async function awaitWork(
+  context: SimFaultContext,
+  processes: readonly ProcessIncarnation[],
+): Promise<void> {
+  const { clock } = context
   const sinceMs = clock.nowMs()
   // A consumer asks for its offsets after each new assignment.
   const hasWorked = (each: ProcessIncarnation): boolean =>
-    firing.hasInput ? each.hasSentSince(sinceMs, 'OffsetFetch') : each.listening.size > 0
+    context.hasInput ? each.hasSentSince(sinceMs, 'OffsetFetch') : each.listening.size > 0
   const isOver = (): boolean =>
     processes.every((each) => !each.isRunning) || processes.some(hasWorked)
 
@@ -178,8 +181,8 @@ async function awaitWork(firing: Firing, processes: readonly ProcessIncarnation[
 }
 
 /** The transactions overlap if the user has declared them, or if the client has no known defect. */
-export function abortInput(firing: Firing, isDeclared: boolean): Injection {
-  const { watched, history, clock, kafka, number, log } = firing
+export function abortInput(context: SimFaultContext, isDeclared: boolean): Injection {
+  const { watched, history, clock, kafka, number, log } = context
 
   return {
     description: 'Producers wrote input in transactions, and aborted most of them',
@@ -210,40 +213,40 @@ export function abortInput(firing: Firing, isDeclared: boolean): Injection {
   }
 }
 
-export function loseResponse({ text, point }: Firing): Injection {
+export function loseResponse({ text, point }: SimFaultContext): Injection {
   return {
     description: `When ${text}, the response was lost`,
     fate: { kind: point.kind === 'response' ? 'fail' : 'lose-response' },
   }
 }
 
-export function fail({ text, point }: Firing): Injection {
+export function fail({ text, point }: SimFaultContext): Injection {
   return {
     description: `When ${text}, ${isLocal(point) ? 'it got an I/O error' : 'the connection was reset'}`,
     fate: { kind: 'fail' },
   }
 }
 
-export function respondWith({ text }: Firing, status: string): Injection {
+export function respondWith({ text }: SimFaultContext, status: string): Injection {
   return {
     description: `When ${text}, the response was HTTP ${status}`,
     fate: { kind: 'status', status },
   }
 }
 
-export function reject(firing: Firing, errors: Errors): Injection {
-  const error = errors[present(firing.point.api, 'the API')]
-  if (error === undefined) return fail(firing)
+export function reject(context: SimFaultContext, errors: Errors): Injection {
+  const error = errors[present(context.point.api, 'the API')]
+  if (error === undefined) return fail(context)
 
   return {
-    description: `When ${firing.text}, the broker responded with ${error}`,
+    description: `When ${context.text}, the broker responded with ${error}`,
     fate: { kind: 'reject', error },
   }
 }
 
 /** A process that exits has handled the error, and its restarts would only repeat that. */
 export function prolong(
-  { clock, point, sender, log }: Firing,
+  { clock, point, sender, log }: SimFaultContext,
   injection: Injection,
   durationMs: number,
 ): Injection {
@@ -261,7 +264,7 @@ export function prolong(
   }
 }
 
-export function delay({ clock, text }: Firing): Injection {
+export function delay({ clock, text }: SimFaultContext): Injection {
   return {
     description: `When ${text}, the request was delayed by ${formatMs(DELAY_MS)}`,
     fate: { kind: 'delay', delayMs: DELAY_MS },

@@ -3,7 +3,7 @@ import { FAULT_KINDS } from '../../faults/fault-kinds.ts'
 import { isActive, type FaultOutcome, type Fired } from '../../history/fault-record.ts'
 import type { Recorder } from '../../history/recorder.ts'
 import type { FaultPoint } from '../effect.ts'
-import { FAULT_TABLE, type FaultName } from '../fault-table.ts'
+import { FAULT_TABLE, type SimFaultName } from '../fault-table.ts'
 import { isReached, type PlannedFault } from '../run-plan.ts'
 import type { Driver } from './driver.ts'
 import type { Occurrence } from './effect-log.ts'
@@ -28,7 +28,7 @@ export class FaultTrigger {
   readonly #options: TriggerOptions
   readonly #active = new Map<
     Injection,
-    { readonly name: FaultName; readonly ended: Promise<void> }
+    { readonly name: SimFaultName; readonly ended: Promise<void> }
   >()
 
   constructor(faults: readonly PlannedFault[], options: TriggerOptions) {
@@ -59,7 +59,7 @@ export class FaultTrigger {
     return !failsBroker(name) || ![...this.#active.values()].some((each) => failsBroker(each.name))
   }
 
-  #fire(name: FaultName, occurrence: Occurrence): Fate | undefined {
+  #fire(name: SimFaultName, occurrence: Occurrence): Fate | undefined {
     const { driver, history, stage } = this.#options
     const { clock } = driver
     const number = this.hits.push(occurrence.point)
@@ -104,7 +104,7 @@ export class FaultTrigger {
   }
 }
 
-function failsBroker(name: FaultName): boolean {
+function failsBroker(name: SimFaultName): boolean {
   const { kind, maintenance } = FAULT_TABLE[name]
   return name === 'cut' || maintenance !== undefined || FAULT_KINDS[kind]?.class === 'broker'
 }

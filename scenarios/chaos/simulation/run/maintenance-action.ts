@@ -13,12 +13,12 @@ import { present } from '../../../../src/base/assert.ts'
 import { NO_FOLLOWER_FETCH } from '../../faults/maintenance.ts'
 import {
   defaultTopicOf,
-  findDestructionObstacle,
+  findDestructionSkipReason,
   prepareDestruction,
   type Destruction,
 } from '../../faults/topic-destruction.ts'
 import { eventsOf } from '../../history/history.ts'
-import { WORK_MS, type Firing, type Injection } from './fault-actions.ts'
+import { WORK_MS, type SimFaultContext, type Injection } from './fault-actions.ts'
 
 /** How long the service works with the cluster between two steps. */
 const SETTLE_MS = 3000
@@ -26,8 +26,8 @@ const TOPIC = "the service's topic"
 /** Enough for several records in each partition, which a truncation can destroy. */
 const DOOMED_RECORDS = 12
 
-export function rehearse(firing: Firing, fault: Omit<FaultRequest, 'target'>): Injection {
-  const { clock, kafka, point, text, miss } = firing
+export function rehearse(context: SimFaultContext, fault: Omit<FaultRequest, 'target'>): Injection {
+  const { clock, kafka, point, text, miss } = context
   const { targets, witness } = FAULTS[fault.kind]
   const broker = present(point.broker, 'the broker')
   const request = { ...fault, target: kafka.cluster.machineOf(broker).name }
@@ -41,28 +41,28 @@ export function rehearse(firing: Firing, fault: Omit<FaultRequest, 'target'>): I
     run: async () => {
       await clock.sleep(0)
       if (witness === 'follower-fetch') {
-        const isSeen = await clock.until(SETTLE_MS, () => hasFollowerFetch(firing), WORK_MS)
+        const isSeen = await clock.until(SETTLE_MS, () => hasFollowerFetch(context), WORK_MS)
         if (!isSeen) return miss(NO_FOLLOWER_FETCH)
       }
-      if (targets !== 'topic') return apply(firing, request)
+      if (targets !== 'topic') return apply(context, request)
 
-      const run = await firing.watched
+      const run = await context.watched
       await clock.sleep(SETTLE_MS)
       const target = defaultTopicOf(run) ?? ''
-      const obstacle = findDestructionObstacle(run, target)
-      return obstacle === null ? apply(firing, { ...fault, target }) : miss(obstacle)
+      const skipReason = findDestructionSkipReason(run, target)
+      return skipReason === null ? apply(context, { ...fault, target }) : miss(skipReason)
     },
   }
 }
 
-async function apply(firing: Firing, request: FaultRequest): Promise<void> {
-  const { clock, kafka, history, log, miss } = firing
+async function apply(context: SimFaultContext, request: FaultRequest): Promise<void> {
+  const { clock, kafka, history, log, miss } = context
   let destruction: Destruction | undefined
 
   const observer: FaultObserver = {
     *report(step, change) {
       if (change?.kind === 'destroying') {
-        destruction = yield* fromPromise(prepare(firing, change.topic))
+        destruction = yield* fromPromise(prepare(context, change.topic))
       }
       if (change?.kind === 'moved') history.add(change)
       log(step)
@@ -84,7 +84,10 @@ async function apply(firing: Firing, request: FaultRequest): Promise<void> {
   await kafka.awaitHealth()
 }
 
-async function prepare({ clock, kafka, watched }: Firing, topic: string): Promise<Destruction> {
+async function prepare(
+  { clock, kafka, watched }: SimFaultContext,
+  topic: string,
+): Promise<Destruction> {
   const run = await watched
   await run.feed?.burst(DOOMED_RECORDS)
   await clock.sleep(SETTLE_MS)
@@ -93,7 +96,7 @@ async function prepare({ clock, kafka, watched }: Firing, topic: string): Promis
   return prepareDestruction(run, kafka.admin, topic, false)
 }
 
-function hasFollowerFetch({ history, kafka }: Firing): boolean {
+function hasFollowerFetch({ history, kafka }: SimFaultContext): boolean {
   return eventsOf(history, 'last-request').some(({ api, topic, partition, broker }) => {
     const leader =
       api === 'Fetch' && topic !== null ? kafka.reader.leadersOf(topic)[partition] : null

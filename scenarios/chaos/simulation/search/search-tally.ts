@@ -6,7 +6,7 @@ import { comparisonsOf, dependencyNames } from '../../scenario-fields.ts'
 import { allowHint } from '../../verdict/coverage.ts'
 import { combine, type RunJudgement } from '../../verdict/judge.ts'
 import { isLocal, signatureOf } from '../effect.ts'
-import { describeWeakerKinds, FAULT_TABLE, fitsInput, type FaultName } from '../fault-table.ts'
+import { describeWeakerKinds, FAULT_TABLE, fitsInput, type SimFaultName } from '../fault-table.ts'
 import { SINK_DATABASE, type Subject } from '../subject.ts'
 import type { Trial } from './session.ts'
 import { findExclusion, listSingles, namesOf, type Selection, type Single } from './sweep.ts'
@@ -17,7 +17,7 @@ const LOCAL_PAUSE =
   'a pause between two synchronous calls, because a paused process finishes its callback'
 
 export class SearchTally {
-  readonly names: readonly FaultName[]
+  readonly names: readonly SimFaultName[]
   readonly singles: readonly Single[]
   /** Whether the runs leave out their final restart, which only a check for duplicates must have. */
   readonly isAbridged: boolean

@@ -71,7 +71,7 @@ export class Search {
       if (failure !== undefined) {
         const original = { plan: failure.runPlan, traceHash: failure.traceHash }
         const replay = compareReplay(original, failure, this.#subject)
-        return withDoubt({ ...this.#report(failure), replay }, error)
+        return warnOfUndecided({ ...this.#report(failure), replay }, error)
       }
 
       return {
@@ -155,15 +155,15 @@ export class Search {
     })
     this.#groups = groups
 
-    const doubt = await this.#explore(listing, tally, groups)
+    const undecided = await this.#explore(listing, tally, groups)
     const failure = groups.all.find((group) => this.#isFailure(group))?.trial
     if (failure === undefined)
-      return doubt === undefined
+      return undecided === undefined
         ? this.#summarize(listing, tally, lesson)
-        : this.#explain(doubt, lesson)
+        : this.#explain(undecided, lesson)
 
     const result = await this.#explain(failure, lesson)
-    return doubt === undefined ? result : withDoubt(result, this.#report(doubt).error)
+    return undecided === undefined ? result : warnOfUndecided(result, this.#report(undecided).error)
   }
 
   /** The result of a search in which every run has passed, or has an accepted cause. */
@@ -220,19 +220,19 @@ export class Search {
   ): Promise<Trial | undefined> {
     const { budget, quick, pairs: maxPairs = Infinity } = this.#options
     const openings: Opening[] = []
-    const doubts: Trial[] = []
+    const undecidedTrials: Trial[] = []
 
     const isError = async (trial: Trial, index: number, worker: SearchWorker): Promise<boolean> => {
       const violation = violationOf(trial)
       if (hasPassed(trial) || (violation && (await groups.add(trial, violation, index, worker))))
         return false
 
-      const doubt = violation === null ? trial : asUnrepeated(trial, violation)
-      const { verdict, error } = this.#report(doubt)
-      if (doubts.length === 0 && verdict === 'inconclusive')
+      const undecided = violation === null ? trial : asUnrepeated(trial, violation)
+      const { verdict, error } = this.#report(undecided)
+      if (undecidedTrials.length === 0 && verdict === 'inconclusive')
         this.#progress(`A run is inconclusive: ${error}`, { kind: 'log' })
 
-      doubts[index] = doubt
+      undecidedTrials[index] = undecided
       return verdict === 'error'
     }
 
@@ -257,8 +257,9 @@ export class Search {
       return isError(trial, index, worker)
     })
 
-    const hasResult = doubts.length > 0 || groups.all.some((group) => this.#isFailure(group))
-    if (hasResult || quick === true) return error ?? doubts.find(Boolean)
+    const hasResult =
+      undecidedTrials.length > 0 || groups.all.some((group) => this.#isFailure(group))
+    if (hasResult || quick === true) return error ?? undecidedTrials.find(Boolean)
 
     const random = SimRandom.ofSeed(this.#subject.seed).fork('pairs')
     const pairs = drawPairs(listing, openings.filter(Boolean), tally.names, random)
@@ -270,7 +271,7 @@ export class Search {
       this.#tick(`Tried the single faults and ${tally.pairs} pairs`)
       return isError(trial, singles.length + index, worker)
     })
-    return later ?? doubts.find(Boolean)
+    return later ?? undecidedTrials.find(Boolean)
   }
 
   #isFailure({ trial }: Group): boolean {
@@ -373,7 +374,7 @@ function hasPassed({ judgement }: Trial): boolean {
   return judgement.conclusion.verdict === 'pass'
 }
 
-function withDoubt(result: Result, reason: string | null): Result {
+function warnOfUndecided(result: Result, reason: string | null): Result {
   const warning = `Another run had no verdict: ${reason}`
   return { ...result, warnings: [...(result.warnings ?? []), warning] }
 }

@@ -3,14 +3,14 @@ import { monotonicMs } from '../../../../src/real/system-timers.ts'
 import type { Violation } from '../../report.ts'
 import { isSameViolation } from '../../shrink-schedule.ts'
 import { signatureOf } from '../effect.ts'
-import type { FaultName } from '../fault-table.ts'
+import type { SimFaultName } from '../fault-table.ts'
 import { aimAt, type RunPlan } from '../run-plan.ts'
 import type { Trial } from './session.ts'
 import { until, type WorkerPool } from './worker-pool.ts'
 
 /** With other records, the effects have other numbers, so a fault is tried at each one like its own. */
 interface Aim {
-  readonly name: FaultName
+  readonly name: SimFaultName
   readonly signature: string
 }
 

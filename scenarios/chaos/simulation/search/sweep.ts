@@ -9,9 +9,9 @@ import { signatureOf, type FaultPoint } from '../effect.ts'
 import {
   FAULT_NAMES,
   FAULT_TABLE,
-  findMaintenanceObstacle,
+  findMaintenanceLimitation,
   SIMULATED_KINDS,
-  type FaultName,
+  type SimFaultName,
 } from '../fault-table.ts'
 import type { PlannedFault, RunPlan } from '../run-plan.ts'
 import { listCapabilities } from '../run/simulated-kafka.ts'
@@ -34,7 +34,7 @@ export interface Selection {
 }
 
 export interface Single {
-  readonly name: FaultName
+  readonly name: SimFaultName
   readonly point: FaultPoint
   /** Whether an earlier single has the same fault and effect, for another record or broker. */
   readonly isRepeat: boolean
@@ -60,7 +60,7 @@ export function selectKinds({
   )
   if (lacking !== undefined) {
     const reason = MAINTENANCE_KINDS.includes(lacking)
-      ? `, because ${findMaintenanceObstacle(lacking)}`
+      ? `, because ${findMaintenanceLimitation(lacking)}`
       : ''
     throw new NotSimulatedError(
       `the fault "${lacking}" requires a run in real time${reason}; a simulation has ${SIMULATED_KINDS.join(', ')}`,
@@ -92,8 +92,8 @@ export function findExclusion(
   listing: Trial,
 ): string | null {
   const isRehearsed = kinds.has(kind) && MAINTENANCE_KINDS.includes(kind)
-  const obstacle = isRehearsed ? findMaintenanceObstacle(kind, listCapabilities(kafka)) : null
-  if (obstacle !== null) return obstacle
+  const limitation = isRehearsed ? findMaintenanceLimitation(kind, listCapabilities(kafka)) : null
+  if (limitation !== null) return limitation
 
   if (!SIMULATED_KINDS.includes(kind)) return 'that requires a run in real time'
   if (!kinds.has(kind)) return 'that was not selected'
@@ -120,7 +120,7 @@ export function findExclusion(
  */
 export function listSingles(
   points: readonly FaultPoint[],
-  names: readonly FaultName[],
+  names: readonly SimFaultName[],
 ): readonly Single[] {
   const singles = names.flatMap((name) => {
     const { at, appliesTo } = FAULT_TABLE[name]
@@ -148,11 +148,15 @@ export function listSingles(
 export function* drawPairs(
   listing: Pick<Trial, 'runPlan' | 'points'>,
   openings: readonly Opening[],
-  names: readonly FaultName[],
+  names: readonly SimFaultName[],
   random: Random,
 ): Iterable<RunPlan> {
   const drawn = new Set<string>()
-  const pairOf = (fault: PlannedFault, name: FaultName, point: FaultPoint): readonly RunPlan[] => {
+  const pairOf = (
+    fault: PlannedFault,
+    name: SimFaultName,
+    point: FaultPoint,
+  ): readonly RunPlan[] => {
     const key = `${fault.name} ${fault.at} ${name} ${point.number}`
     if (drawn.has(key) || !FAULT_TABLE[name].appliesTo(point)) return []
 
@@ -181,6 +185,6 @@ export function* drawPairs(
   }
 }
 
-export function namesOf(isInjected: (kind: string) => boolean): readonly FaultName[] {
+export function namesOf(isInjected: (kind: string) => boolean): readonly SimFaultName[] {
   return FAULT_NAMES.filter((name) => isInjected(FAULT_TABLE[name].kind))
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { numberFaults } from '../../../../scenarios/chaos/faults/describe-fault.ts'
-import { findPlatformObstacle } from '../../../../scenarios/chaos/faults/fault-table.ts'
+import { findPlatformLimitation } from '../../../../scenarios/chaos/faults/fault-table.ts'
 import { productionFaults } from '../../../../scenarios/chaos/faults/production-faults.ts'
 import { randomFaults } from '../../../../scenarios/chaos/faults/random-faults.ts'
 import type { FaultRecord } from '../../../../scenarios/chaos/history/fault-record.ts'
@@ -43,7 +43,7 @@ it.each([
 ])('rules out these faults of a service on %s: %s', (platform, kinds) => {
   override(process, { platform })
   const faults = productionFaults({ schedule: 3 })(1, SERVICE)
-  const ruledOut = faults.filter((fault) => findPlatformObstacle(SERVICE, fault) !== null)
+  const ruledOut = faults.filter((fault) => findPlatformLimitation(SERVICE, fault) !== null)
 
   expect(
     ruledOut
@@ -62,10 +62,10 @@ it.each([
   ['pause', 'worker', JAVA, 'Windows has no SIGSTOP'],
   ['stop', 'worker', JAVA, 'Windows has no SIGTERM'],
 ] as const)(
-  'on Windows, a %s of %s in %j has the obstacle %s',
+  'on Windows, a %s of %s in %j has the limitation %s',
   (fault, target, cluster, reason) => {
     override(process, { platform: 'win32' })
-    expect(findPlatformObstacle({ ...SERVICE, cluster }, { fault, target })).toBe(reason)
+    expect(findPlatformLimitation({ ...SERVICE, cluster }, { fault, target })).toBe(reason)
   },
 )
 
@@ -79,7 +79,7 @@ it.each([
   override(process, { platform: 'win32' })
   const scenario = { ...SERVICE, app: { command: ['node', 'app.js'], instances } }
 
-  expect(findPlatformObstacle(scenario, { fault: 'kill', ...kill })).toBe(
+  expect(findPlatformLimitation(scenario, { fault: 'kill', ...kill })).toBe(
     isOut ? 'Windows does not show which instance sent a request' : null,
   )
 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Scenario } from '../../../../scenarios/chaos/index.ts'
-import { findReleaseObstacle } from '../../../../scenarios/chaos/scenario-release.ts'
+import { findReleaseLimitation } from '../../../../scenarios/chaos/scenario-release.ts'
 
 const withOldBroker = (release: string) =>
   ({ cluster: { brokers: 3, protocol: { 2: release } } }) as unknown as Scenario
@@ -11,6 +11,6 @@ it.each([
   [{ fault: 'transactional-input' }, '0.10.2', '0.11.0'],
   [{ fault: 'aborted-input' }, '0.10.2', '0.11.0'],
 ] as const)('rules out %j if one broker runs %s, but not %s', (fault, before, since) => {
-  expect(findReleaseObstacle(withOldBroker(before), fault)).toContain(`Kafka ${before} does not`)
-  expect(findReleaseObstacle(withOldBroker(since), fault)).toBeNull()
+  expect(findReleaseLimitation(withOldBroker(before), fault)).toContain(`Kafka ${before} does not`)
+  expect(findReleaseLimitation(withOldBroker(since), fault)).toBeNull()
 })

@@ -114,7 +114,7 @@ export class ChangeLog {
         .filter((each) => each.table === table)
         .map(({ trace }) => ({ flow, trace })),
     )
-    const isOpaque = sources.some(({ flow }) => flow.obstacle !== null)
+    const isOpaque = sources.some(({ flow }) => flow.untraceableReason !== null)
     const shown: LoggedChange[] = []
     const problems: string[] = []
     const present = new Set<LoggedRow>()
@@ -158,7 +158,7 @@ export class ChangeLog {
     if (typeof own === 'string') return [own]
 
     const flow = [...this.#rows.keys()].find(({ header }) => header in headers)
-    if (flow?.obstacle === null) return [this.#findChange(flow, record)?.id ?? []].flat()
+    if (flow?.untraceableReason === null) return [this.#findChange(flow, record)?.id ?? []].flat()
 
     const parts = [
       keyBytes?.toString('latin1'),
@@ -198,7 +198,7 @@ export class ChangeLog {
 
   /** Finds the row with these cells' key, and the last of its versions that are most like them. */
   #match(flow: Flow, trace: TransformTrace, cells: Cells): Match | undefined {
-    if (flow.obstacle !== null) return undefined
+    if (flow.untraceableReason !== null) return undefined
 
     const names = Object.keys(cells)
     const cellOf = ({ name }: FlowField): unknown =>

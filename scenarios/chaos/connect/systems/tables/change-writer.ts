@@ -116,13 +116,14 @@ export class ChangeWriter {
 
   /** Returns undefined while a table that the row must reference has no row. */
   #newValues(flow: Flow, step: GeneratorStep): Values | undefined {
-    const { fields, identity, links, obstacle } = flow
+    const { fields, identity, links, untraceableReason } = flow
     const values = new Map(fields.map((field) => [field.name, this.#generate(field, step)]))
 
     // Rows that differ in one part of a composite key expose a sink that uses only the other parts.
     const sibling = this.#options.log.rowsOf(flow).at(-1)?.changes[0]?.values
     const own = this.#pick(identity)
-    const sharesKey = sibling !== undefined && obstacle === null && this.#random.chance(500)
+    const sharesKey =
+      sibling !== undefined && untraceableReason === null && this.#random.chance(500)
     const shared = identity
       .filter((each) => sharesKey && each !== own && !each.isCursor)
       .map(({ name }) => name)

@@ -22,7 +22,7 @@ export function portableTypeOf({ kind, scale }: ShapeColumn): string {
   return ['boolean', 'date', 'time', 'timestamp'].includes(kind) ? kind.toUpperCase() : TEXT
 }
 
-export function createStandIn(
+export function createFallbackTable(
   database: ScratchDatabase,
   id: TableId,
   types: ColumnTypes,

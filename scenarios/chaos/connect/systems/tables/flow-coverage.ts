@@ -31,8 +31,8 @@ export function hasDeadLetterQueue({ destinations }: Flow): boolean {
 
 /** The changes that the source can deliver and a sink would fail on. The runner generates none of them. */
 export function listRejected(flow: Flow, ofSource: Limits): readonly string[] {
-  const { name, obstacle, origin, key, cursor, destinations } = flow
-  if (obstacle !== null) return []
+  const { name, untraceableReason, origin, key, cursor, destinations } = flow
+  if (untraceableReason !== null) return []
 
   const distinct = [
     ...origin.shape.uniqueKeys,
@@ -104,8 +104,9 @@ function findOtherKeys(
 }
 
 export function listUntested(flow: Flow): readonly string[] {
-  const { name, obstacle, limits, fields, links, destinations, cursor } = flow
-  if (obstacle !== null) return [`updates, deletes and the values of ${name}, because ${obstacle}`]
+  const { name, untraceableReason, limits, fields, links, destinations, cursor } = flow
+  if (untraceableReason !== null)
+    return [`updates, deletes and the values of ${name}, because ${untraceableReason}`]
 
   const about = (
     isAffected: (field: FlowField) => boolean,

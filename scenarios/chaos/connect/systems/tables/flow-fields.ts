@@ -26,7 +26,7 @@ export interface FillOptions {
 export async function fillRoute(
   route: TableRoute,
   options: FillOptions,
-): Promise<Pick<Flow, 'fields' | 'identity' | 'obstacle'>> {
+): Promise<Pick<Flow, 'fields' | 'identity' | 'untraceableReason'>> {
   const { origin, destinations, trace } = route
   const columns = origin.shape.columns.filter(
     ({ name, filling, isRequired }) =>
@@ -37,14 +37,15 @@ export async function fillRoute(
   )
   const drafts = columns.map((column) => fieldOf(column, route, options))
   const key = chooseIdentity(route, drafts)
-  const obstacle =
-    [trace, ...destinations.map((each) => each.trace)].find((each) => each.obstacle)?.obstacle ??
+  const untraceableReason =
+    [trace, ...destinations.map((each) => each.trace)].find((each) => each.untraceableReason)
+      ?.untraceableReason ??
     (key.length === 0 ? 'no key of the table reaches every output unchanged' : null)
 
-  // Behind an obstacle, any field may be the only one that still has the ID.
+  // Behind an untraceableReason, any field may be the only one that still has the ID.
   const fields = drafts.map((field) =>
     key.includes(field.name) ||
-    (obstacle !== null && field.type.kind !== 'decimal' && !isOperand(field, route))
+    (untraceableReason !== null && field.type.kind !== 'decimal' && !isOperand(field, route))
       ? { ...field, isUnique: true, mayBeNull: false }
       : field,
   )
@@ -55,18 +56,18 @@ export async function fillRoute(
   const own = { copy: origin, fields: new Map(fields.map((field) => [field.name, field])) }
   await solveChecks(fields, [own, ...sinkTables], presetsOf(route))
 
-  return { fields, obstacle, identity: fields.filter(({ name }) => key.includes(name)) }
+  return { fields, untraceableReason, identity: fields.filter(({ name }) => key.includes(name)) }
 }
 
 /** Whether the outputs of a flow can be matched with its changes. */
-export function isRecognizable({ obstacle, fields, trace, destinations }: Flow): boolean {
+export function isRecognizable({ untraceableReason, fields, trace, destinations }: Flow): boolean {
   const traces = [trace, ...destinations.map((each) => each.trace)]
   const hasId = ({ name, type, generate }: FlowField): boolean =>
     type.kind !== 'decimal' &&
     traces.every((each) => each.fields.has(name)) &&
     SAMPLES.every((step) => generate(step)?.includes(`${step.id}`))
 
-  return obstacle === null || fields.some(hasId)
+  return untraceableReason === null || fields.some(hasId)
 }
 
 /** Sets the parent of each foreign key. `earlier` has the flows whose tables are created first. */
@@ -81,8 +82,8 @@ export function linkFlow(flow: Flow, earlier: readonly Flow[], hasSource: boolea
     const isTaken = ({ name, isCursor }: FlowField): boolean =>
       isCursor || links.some((link) => link.key.columns.includes(name))
     const isLinked =
-      parent?.obstacle === null &&
-      flow.obstacle === null &&
+      parent?.untraceableReason === null &&
+      flow.untraceableReason === null &&
       !own.some(isTaken) &&
       (parent !== flow || own.every(({ column }) => !column.isRequired)) &&
       parent.origin.shape.uniqueKeys.length > 0 &&
@@ -100,7 +101,7 @@ function linkDestination({ fields, links }: Flow, destination: TableDestination)
   if (copy === null) return
 
   const mapped = mapFields(destination, fields)
-  for (const key of destination.trace.obstacle === null ? copy.shape.foreignKeys : []) {
+  for (const key of destination.trace.untraceableReason === null ? copy.shape.foreignKeys : []) {
     const names = key.columns.flatMap((name) => mapped.get(name)?.name ?? [])
     if (names.length < key.columns.length) continue
 

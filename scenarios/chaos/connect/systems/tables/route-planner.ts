@@ -9,7 +9,7 @@ import { SCRATCH_PREFIX, transformsOf, type Settings } from '../settings.ts'
 import { fillRoute } from './flow-fields.ts'
 import { Outbox } from './outbox.ts'
 import type { ScratchDatabase } from './scratch-database.ts'
-import { createStandIn, defaultColumns, portableTypeOf, TIMESTAMP } from './fallback-table.ts'
+import { createFallbackTable, defaultColumns, portableTypeOf, TIMESTAMP } from './fallback-table.ts'
 import { readTable, TableCopy } from './table-copy.ts'
 import type { TableDestination, TableRoute, SinkTable } from './table-flow.ts'
 import type { ShapeColumn, TableShape } from './table-shape.ts'
@@ -36,7 +36,7 @@ export class RoutePlanner {
   /** These complete "Not tested:". */
   readonly untested: string[] = []
   /** Why the pipeline may fail in production although it passes the run. */
-  readonly doubts: string[] = []
+  readonly risks: string[] = []
   readonly #options: PlannerOptions
   readonly #schemas = new Map<ScratchDatabase, string | null>()
   #tableCount = 0
@@ -48,7 +48,7 @@ export class RoutePlanner {
   async routeSource(source: TableSource): Promise<readonly TableRoute[]> {
     const { sinks, otherSinks } = this.#options
     const tables = await this.#readSource(source)
-    const shapes = tables.length > 0 ? tables : [await this.#standInFor(source)]
+    const shapes = tables.length > 0 ? tables : [await this.#fallbackTableFor(source)]
 
     // A sink that no table reaches is tested with the first one.
     const traces = shapes.map((shape) => this.#traceSource(source, shape))
@@ -58,9 +58,10 @@ export class RoutePlanner {
       isStray,
     )) {
       const topics = traces.map(({ topic }) => topic).join(', ')
-      const isCertain = tables.length > 0 && traces.every(({ obstacle }) => obstacle === null)
+      const isCertain =
+        tables.length > 0 && traces.every(({ untraceableReason }) => untraceableReason === null)
       if (isCertain)
-        this.doubts.push(
+        this.risks.push(
           `${name} subscribes to none of the source's topics (${topics}); correct its setting topics or topics.regex`,
         )
       else this.untested.push(`whether ${name} subscribes to the source's topics`)
@@ -78,11 +79,11 @@ export class RoutePlanner {
 
   /** A source of default rows, for checks that expect those. */
   async routeDefaultRows(source: TableSource, reason: string): Promise<TableRoute> {
-    const shape = this.#createStandIn(source, defaultColumns(this.#options.fields))
+    const shape = this.#createFallbackTable(source, defaultColumns(this.#options.fields))
     const route = await this.#sourceRoute(source, shape, [], true)
 
     this.untested.push(`the tables of ${source.settings['name']}, because ${reason}`)
-    return { ...route, trace: { ...route.trace, obstacle: reason } }
+    return { ...route, trace: { ...route.trace, untraceableReason: reason } }
   }
 
   /** One route for each table that the sinks write. `validatorOf` returns the place for its origin. */
@@ -127,7 +128,7 @@ export class RoutePlanner {
 
     this.untested.push(`the columns and constraints of ${name}, because ${reason}`)
     if (sink.insertMode === 'insert' && shape.uniqueKeys.length > 0) {
-      this.doubts.push(
+      this.risks.push(
         `${name} has a unique key that the run could not copy, and with insert.mode=insert a redelivered record would violate it; test ${sink.name} on its own`,
       )
     }
@@ -168,7 +169,7 @@ export class RoutePlanner {
   }
 
   /** Has the columns of the first sink's table, if that exists. */
-  async #standInFor(source: TableSource): Promise<TableShape> {
+  async #fallbackTableFor(source: TableSource): Promise<TableShape> {
     const {
       sinks: [sink],
       fields,
@@ -176,8 +177,11 @@ export class RoutePlanner {
     const [topic = ''] = sink === undefined ? [] : await this.#topicsOf(sink)
     const shape = await sink?.findTable(sink.tableNameOf(sink.trace(startTrace(topic)).topic))
 
-    this.untested.push(`the tables of ${source.settings['name']}, because ${source.standIn.reason}`)
-    if (sink === undefined || !shape) return this.#createStandIn(source, defaultColumns(fields))
+    this.untested.push(
+      `the tables of ${source.settings['name']}, because ${source.fallbackTable.reason}`,
+    )
+    if (sink === undefined || !shape)
+      return this.#createFallbackTable(source, defaultColumns(fields))
 
     const { added } = sink.trace(this.#traceSource(source, shape))
     const nameOf = (name: string): string =>
@@ -186,10 +190,10 @@ export class RoutePlanner {
       (each) => !['generated', 'identity'].includes(each.filling) && !added.includes(each.name),
     )
     const types = new Map(columns.map((column) => [nameOf(column.name), portableTypeOf(column)]))
-    return this.#createStandIn(source, types, shape.key.map(nameOf))
+    return this.#createFallbackTable(source, types, shape.key.map(nameOf))
   }
 
-  #createStandIn(
+  #createFallbackTable(
     source: TableSource,
     given: ReadonlyMap<string, string>,
     key: readonly string[] = [],
@@ -200,7 +204,12 @@ export class RoutePlanner {
     for (const name of timestamps) types.set(name, TIMESTAMP)
 
     const hasKey = key.length > 0 && key.every((name) => types.has(name))
-    return createStandIn(source.database, source.standIn.id, types, hasKey ? key : undefined)
+    return createFallbackTable(
+      source.database,
+      source.fallbackTable.id,
+      types,
+      hasKey ? key : undefined,
+    )
   }
 
   #outboxOf({ settings }: TableSource): Outbox | undefined {
@@ -223,7 +232,7 @@ export class RoutePlanner {
     source: TableSource,
     shape: TableShape,
     readers: readonly TableSink[],
-    isStandIn: boolean,
+    isFallback: boolean,
   ): Promise<TableRoute> {
     const { worker, otherSinks } = this.#options
     const trace = this.#traceSource(source, shape)
@@ -244,23 +253,23 @@ export class RoutePlanner {
     }
 
     const converter = converterOf('value', source.settings, worker).name
-    const obstacle = [
-      trace.obstacle,
+    const untraceableReason = [
+      trace.untraceableReason,
       !/Json|Avro|Protobuf/.test(converter) &&
         `the runner cannot read the fields that ${converter} writes`,
       otherSinks[0] && `${otherSinks[0]['name']} writes no SQL table`,
     ].find((each) => typeof each === 'string')
 
     return {
-      name: isStandIn ? 'the stand-in table' : plainNameOf(shape.id),
+      name: isFallback ? 'the fallback table' : plainNameOf(shape.id),
       origin: new TableCopy(
         source.database,
         shape,
         await this.#newTable(source.database, shape.id),
       ),
-      trace: { ...trace, obstacle: obstacle ?? null },
+      trace: { ...trace, untraceableReason: untraceableReason ?? null },
       key,
-      cursor: source.cursorOf(isStandIn ? null : shape.id),
+      cursor: source.cursorOf(isFallback ? null : shape.id),
       limits: source.describe(shape).limits,
       destinations,
       presets: trace.isOutbox ? await this.#fillOutbox(source, shape, destinations[0]) : new Map(),
@@ -296,7 +305,8 @@ export class RoutePlanner {
 
   #sinkRoute(table: SinkTable, topic: string, validator: ScratchDatabase): TableRoute {
     const { sink, copy, name, id } = table
-    const shape = copy?.shape ?? createStandIn(validator, id, defaultColumns(this.#options.fields))
+    const shape =
+      copy?.shape ?? createFallbackTable(validator, id, defaultColumns(this.#options.fields))
     const isEnvelope = transformsOf(sink.settings).some(
       ({ type }) => type === 'ExtractNewRecordState',
     )
@@ -388,7 +398,7 @@ export class RoutePlanner {
     this.sinkTables.push(table)
 
     if (shape !== null && (await sink.ignoresPartitioned(shape.id))) {
-      this.doubts.push(
+      this.risks.push(
         `${name} is partitioned, so ${sink.name} needs table.types=PARTITIONED TABLE,TABLE`,
       )
     }
@@ -402,11 +412,11 @@ export class RoutePlanner {
     const mayBeView = /view/i.test(sink.settings['table.types'] ?? '')
 
     if (!(await sink.canResolve(name))) {
-      this.doubts.push(
+      this.risks.push(
         `${sink.name} would write to ${name}, whose schema or database does not exist; set ${format}, or rename the topic with RegexRouter`,
       )
     } else if (!sink.createsTables && !mayBeView && (await sink.listTables()).length > 0) {
-      this.doubts.push(
+      this.risks.push(
         `${sink.name} would write to ${name}, which does not exist; create it, correct ${format}, or set ${creation}`,
       )
     } else if (!sink.createsTables) {

@@ -68,7 +68,7 @@ export interface Flow extends TableRoute {
   readonly identity: readonly FlowField[]
   readonly links: ForeignKeyLink[]
   /** Why an output is recognized only by the ID in it, so that only inserts can be tested. */
-  readonly obstacle: string | null
+  readonly untraceableReason: string | null
 }
 
 /** Finds a field or a column, also if a connector has changed its case or made it an Avro name. */

@@ -202,7 +202,7 @@ export class TableRun {
   /** Compares the final tables. A missing or outdated row is a lost change, which the judge reports. */
   async conclude(): Promise<void> {
     const { history } = this.#options
-    const compared = this.#flows.filter(({ obstacle }) => obstacle === null)
+    const compared = this.#flows.filter(({ untraceableReason }) => untraceableReason === null)
 
     for (const table of this.#planner.sinkTables) {
       const flows = compared.filter(({ destinations }) =>
@@ -221,17 +221,17 @@ export class TableRun {
       const reason = this.#writer.rejections.get(flow)?.reason
       const message = `${pending.join(', ')} in ${flow.name}, because the runner could generate none${reason === undefined ? '' : ` (${reason})`}`
       if (pending.length > 0) history.add({ kind: 'untested', message })
-      this.#planner.doubts.push(...listDeadLettered(flow, this.#log.rowsOf(flow)))
+      this.#planner.risks.push(...listDeadLettered(flow, this.#log.rowsOf(flow)))
     }
 
     // A verdict has one reason, so one check names every doubt.
-    const { doubts } = this.#planner
-    if (doubts.length > 0) {
+    const { risks } = this.#planner
+    if (risks.length > 0) {
       history.add({
         kind: 'check',
         name: 'real tables',
         result: 'undecided',
-        detail: `found that ${doubts.join('. It also found that ')}`,
+        detail: `found that ${risks.join('. It also found that ')}`,
       })
     }
   }
@@ -286,7 +286,7 @@ export class TableRun {
 
     if (!isRecognizable(flow)) {
       this.#planner.untested.push(
-        `${flow.name}, because no column can hold an ID, and ${flow.obstacle}`,
+        `${flow.name}, because no column can hold an ID, and ${flow.untraceableReason}`,
       )
       return
     }
@@ -295,8 +295,8 @@ export class TableRun {
     Object.assign(limits, limitsOf(flow, route.limits))
     this.#flows.push(flow)
 
-    const isStandIn = route.origin.shape.id === this.#source?.standIn.id
-    if (hasSource && !isStandIn) this.#planner.doubts.push(...listRejected(flow, route.limits))
+    const isFallback = route.origin.shape.id === this.#source?.fallbackTable.id
+    if (hasSource && !isFallback) this.#planner.risks.push(...listRejected(flow, route.limits))
   }
 
   async #connectSource(): Promise<void> {
@@ -304,10 +304,10 @@ export class TableRun {
     const flows = this.#flows
     if (source === undefined) return
 
-    const { changes, doubts } = await source.capture(
+    const { changes, risks } = await source.capture(
       flows.map(({ origin, cursor }) => ({ copy: origin, cursor })),
     )
-    this.#planner.doubts.push(...doubts)
+    this.#planner.risks.push(...risks)
     this.changes.set(source.settings['name'], { ...changes, ...routeSource(source, flows) })
 
     const topics = flows.slice(1).map(({ topic }) => ({ name: topic }))
@@ -355,12 +355,12 @@ async function readRows({ sink: { database }, id, copy }: SinkTable): Promise<re
 
 /** A sink that deletes gets deletes even if a transform drops them, because that is a loss. */
 function limitsOf(flow: Flow, ofSource: Limits): Limits {
-  const { obstacle, destinations, trace } = flow
+  const { untraceableReason, destinations, trace } = flow
   const isMutable = mutableFieldsOf(flow).some(({ isCompared }) => isCompared)
   const dropsDeletes =
     destinations.length === 0 && !trace.deletes.hasValue && trace.deletes.tombstones === 0
   const all: readonly Limits[] = [
-    obstacle === null ? {} : { update: obstacle, delete: obstacle },
+    untraceableReason === null ? {} : { update: untraceableReason, delete: untraceableReason },
     ofSource,
     ...destinations.map(({ table }) => table.sink.limits),
     isMutable ? {} : { update: 'every column that is compared belongs to a key' },

@@ -40,20 +40,20 @@ export interface TableSource {
   readonly settings: Settings
   readonly database: ScratchDatabase
   /** The name of a table that stands in for the user's, and the reason for it. */
-  readonly standIn: { readonly id: TableId; readonly reason: string }
+  readonly fallbackTable: { readonly id: TableId; readonly reason: string }
   listTables(): Promise<readonly TableId[]>
   /** `table` is null for a stand-in. */
   cursorOf(table: TableId | null): PollingCursor
   topicOf(table: TableId): string
   describe(shape: TableShape): { readonly trace: TransformTrace; readonly limits: Limits }
   /** Called when the copies exist. A doubt is a reason why the real tables would not work. */
-  capture(tables: readonly SourceTable[]): Promise<{ changes: Changes; doubts: readonly string[] }>
+  capture(tables: readonly SourceTable[]): Promise<{ changes: Changes; risks: readonly string[] }>
 }
 
 export class PollingSource implements TableSource {
   readonly settings: Settings
   readonly database: ScratchDatabase
-  readonly standIn: TableSource['standIn']
+  readonly fallbackTable: TableSource['fallbackTable']
   readonly #values: ReturnType<typeof sourceSettings.read>
   readonly #hasQuery: boolean
 
@@ -62,7 +62,7 @@ export class PollingSource implements TableSource {
     this.database = database
     this.#values = sourceSettings.read(settings)
     this.#hasQuery = queryOf(this.#values) !== ''
-    this.standIn = {
+    this.fallbackTable = {
       id: guessTable(settings['table.whitelist'] ?? settings['table.include.list']),
       reason: this.#hasQuery ? 'the runner cannot copy a query' : 'no table matches its settings',
     }
@@ -129,19 +129,19 @@ export class PollingSource implements TableSource {
             (each) => `[${each.replaceAll(',', '|')}]`,
           ),
         }
-    return Promise.resolve({ changes, doubts: [] })
+    return Promise.resolve({ changes, risks: [] })
   }
 }
 
 export class DebeziumSource implements TableSource {
   readonly settings: Settings
   readonly database: ScratchDatabase
-  readonly standIn: TableSource['standIn']
+  readonly fallbackTable: TableSource['fallbackTable']
 
   constructor(settings: Settings, database: ScratchDatabase) {
     this.settings = settings
     this.database = database
-    this.standIn = {
+    this.fallbackTable = {
       id: guessTable(settings['table.include.list']),
       reason: 'no table matches its settings',
     }
@@ -219,7 +219,7 @@ export class DebeziumSource implements TableSource {
       changes[name] = patterns.join() || null
     }
 
-    return { changes, doubts: this.database.kind === 'postgres' ? await this.#publish(copies) : [] }
+    return { changes, risks: this.database.kind === 'postgres' ? await this.#publish(copies) : [] }
   }
 
   /** Creates a publication like the user's, and describes what the user's lacks. */
@@ -248,7 +248,7 @@ export class DebeziumSource implements TableSource {
     await database.execute(`CREATE PUBLICATION ${database.prefix} FOR TABLE ${list} ${options}`)
 
     const mode = settings['publication.autocreate.mode']?.toLowerCase()
-    const hasTables = copies.some(({ shape }) => shape.id !== this.standIn.id)
+    const hasTables = copies.some(({ shape }) => shape.id !== this.fallbackTable.id)
     if (existing === undefined && mode === 'disabled' && hasTables) {
       return [
         `the publication ${name} does not exist; create it, or set publication.autocreate.mode=filtered`,

@@ -41,7 +41,7 @@ export interface TransformTrace {
   /** Whether a delete causes a record that has a value, and how many that have none. */
   readonly deletes: { readonly hasValue: boolean; readonly tombstones: number }
   /** Why the fields cannot be followed any further. */
-  readonly obstacle: string | null
+  readonly untraceableReason: string | null
 }
 
 export function startTrace(topic: string, columns: readonly string[] = []): TransformTrace {
@@ -56,7 +56,7 @@ export function startTrace(topic: string, columns: readonly string[] = []): Tran
     isOutbox: false,
     deletedField: '__deleted',
     deletes: { hasValue: false, tombstones: 0 },
-    obstacle: null,
+    untraceableReason: null,
   }
 }
 
@@ -72,7 +72,7 @@ export function traceTransforms(
       return { ...trace, deletes: { ...trace.deletes, tombstones: 0 } }
     }
     if (scope === 'rows' && transform.type === 'EventRouter') {
-      return { ...trace, topic: outboxTopic, isOutbox: true, obstacle: 'it is an outbox' }
+      return { ...trace, topic: outboxTopic, isOutbox: true, untraceableReason: 'it is an outbox' }
     }
     if (scope === 'unknown') return blocked(trace, transform)
     return scope === 'rows' ? applyTransform(trace, transform) : trace
@@ -238,8 +238,8 @@ function unwrap(trace: TransformTrace, settings: Settings): TransformTrace {
 }
 
 function blocked(trace: TransformTrace, { alias }: Transform): TransformTrace {
-  const obstacle = `the runner cannot follow a row through the transform "${alias}"`
-  return { ...trace, obstacle: trace.obstacle ?? obstacle }
+  const untraceableReason = `the runner cannot follow a row through the transform "${alias}"`
+  return { ...trace, untraceableReason: trace.untraceableReason ?? untraceableReason }
 }
 
 export function pairsOf(list: string | undefined): readonly (readonly string[])[] {

@@ -22,7 +22,7 @@ function tableOf(parent?: Flow): Flow {
     links: parent ? [{ key: { columns: ['parent'], parentColumns: ['id'] }, parent }] : [],
     limits: {},
     destinations: [],
-    obstacle: null,
+    untraceableReason: null,
     origin: {
       shape: { columns: [] },
       addParents: accept,

@@ -62,7 +62,7 @@ describe('a transform', () => {
   const follow = (transform: Settings, start: TransformTrace) =>
     traceTransforms({ ...predicates, ...transforms({ t: transform }) }, start)
   const router = { type: 'RegexRouter', regex: '(.*)', replacement: 'new-$1' }
-  const blocked = { obstacle: expect.stringContaining('cannot follow') }
+  const blocked = { untraceableReason: expect.stringContaining('cannot follow') }
 
   it.each<[Settings, TransformTrace, object]>([
     [router, ROWS, { topic: 'new-orders' }],
@@ -121,7 +121,7 @@ describe('the changes of a row', () => {
       cursor: {},
       origin: { shape: { uniqueKeys: [] } },
       destinations: [{ table, trace }],
-      obstacle: null,
+      untraceableReason: null,
     } as unknown as Flow
 
     const log = new ChangeLog()
