@@ -11,7 +11,7 @@ const REBALANCING = new Set([
   'Assigning',
   'Reconciling',
 ])
-/** A consumer cannot fetch until these have found its position. */
+/** A consumer cannot fetch until these requests have found its position. */
 const LOOKUPS = new Set(['OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'])
 
 export type StallPattern =

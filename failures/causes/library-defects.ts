@@ -46,7 +46,7 @@ export const LIBRARY_DEFECTS = [
 
 type Defect = (typeof LIBRARY_DEFECTS)[number]['cause']
 
-/** These would fail every service that uses the library, but only with a certain input or network. */
+/** These defects affect every service that uses the library, given a certain input or network. */
 export const HAZARDS = {
   'list-offsets':
     'aiokafka 0.15 keeps sending ListOffsets to a former leader, until it refreshes its metadata for another reason',

@@ -7,7 +7,7 @@ import { isAcknowledged, isFatal, type RecordRequests, type RecordRule } from '.
 import type { RuleCondition } from './rule.ts'
 
 const ACKS_ALL = -1
-/** It takes this many records to show that an application waits for its sends. */
+/** The number of records needed to conclude that an application usually awaits its sends. */
 const HABIT_RECORDS = 10
 const REBALANCES = new Set(['scale-out', 'scale-in', 'rebalance'])
 const OUTAGES = new Set(['dependency', 'registry-outage'])
@@ -17,7 +17,7 @@ export interface Loss extends RecordRequests {
   readonly input: RecordPosition
   readonly app: 'service' | 'connector'
   readonly destination: 'topic' | 'sink'
-  /** The places that lack its output. */
+  /** The topics and sinks that lack the record's output. */
   readonly missing: readonly string[]
   /** Whether a request for it has failed, although one of its other outputs was written. */
   readonly isPartOfFailure?: boolean
@@ -63,7 +63,7 @@ const hadRebalance: When = ({ faults }) => faults.some((name) => REBALANCES.has(
 export const hadOutage: RuleCondition<Pick<Loss, 'faults'>> = ({ faults }) =>
   faults.some((name) => OUTAGES.has(name))
 
-// Its last Produce request.
+// These conditions examine the record's last Produce request.
 const wasInTransaction: When = ({ produces }) => produces.at(-1)?.isTransactional === true
 const wasRejected: When = ({ produces }) => (produces.at(-1)?.error ?? 'NONE') !== 'NONE'
 const hadFatalError: When = ({ produces }) => isFatal(produces.at(-1)?.error)
@@ -72,7 +72,7 @@ const wasAcknowledged: When = ({ produces }) => isAcknowledged(produces.at(-1))
 const wasWritten: When = (loss) => wasAcknowledged(loss) && !wasInTransaction(loss)
 const seemedWritten: When = (loss) => wasAcknowledged(loss) || loss.produces.at(-1)?.acks === 0
 
-// The habits that the application shows with other records.
+// These conditions examine how the application usually handles other records.
 const hasHabits: When = ({ others }) => others.length > 0
 const isConcurrent: When = ({ unordered }) => unordered.length > 0
 const alwaysWaits: When = (loss) => hasHabits(loss) && countEarlyCommits(loss) === 0

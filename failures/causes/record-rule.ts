@@ -1,4 +1,4 @@
-// What the sections for lost, duplicated and reordered records share.
+// The types and helpers that the rules for lost, duplicated and reordered records share.
 import { ErrorCode, isRetriable } from '../../src/wire/error-codes.ts'
 import type * as Journal from '../history/entries.ts'
 import { fits, type Rule } from './rule.ts'

@@ -1,7 +1,7 @@
 /** Whether the history shows something about a subject, such as a record or a partition. */
 export type RuleCondition<Subject> = (subject: Subject) => boolean
 
-/** A condition that was evaluated when the subject was found: the name of a boolean member. */
+/** The name of a boolean field of the subject, which a rule can use as a condition. */
 export type RuleFact<Subject> = keyof {
   [Name in keyof Subject as Subject[Name] extends boolean | undefined ? Name : never]: true
 }

@@ -34,19 +34,19 @@ export type LimitCause =
 
 export interface Wait {
   readonly kind: KafkaWait | 'dependency'
-  /** Such as `OffsetCommit`, or the variable of a dependency. */
+  /** The name of the API, such as `OffsetCommit`, or the variable of a dependency. */
   readonly name: string
-  /** How many there are for each input record. */
+  /** The number of these requests per input record. */
   readonly perRecord: number
   /** The part of the service's time that it spends in this wait, from 0 to 1. */
   readonly share: number
 }
 
 export interface SlowService {
-  /** The part of the benchmark that could not go faster, if there is one. */
+  /** The part of the benchmark itself that limited the rate, or null. */
   readonly ownLimit: string | null
   readonly waits: readonly Wait[]
-  /** What could not be examined, and may take the rest of the time. */
+  /** The activity that the benchmark could not measure, which may take the rest of the time. */
   readonly blindSpot: keyof typeof BLIND_SPOTS | null
   /** The part of the time for which the busiest instance computed, if that followed the load. */
   readonly cpuShare: number

@@ -116,7 +116,7 @@ function findMissedMoves(stall: StalledClients, requests: Requests): readonly Mo
   return data.some(isMissed) && (hasContact || data.every(isMissed)) ? missed : []
 }
 
-/** Its last Metadata request, unless that may be from a client with the same ID that worked later. */
+/** The time of the client's last Metadata request, unless a later client shares its client ID. */
 function findRefreshMs({ events }: StalledClients, requests: Requests): number {
   const clientId = requests[0]?.clientId
   const lastMs = Math.max(...requests.map((each) => each.lastMs))
@@ -130,7 +130,7 @@ function findRefreshMs({ events }: StalledClients, requests: Requests): number {
   return Math.max(0, ...refreshes)
 }
 
-/** The two often have the same client ID. Null for a request that either of them may send. */
+/** Tells a consumer from a producer with the same client ID. Returns null if both use the API. */
 function roleOf({ api }: LastRequestEntry): 'consumer' | 'producer' | null {
   if (/Produce|Txn/.test(api)) return 'producer'
   return /Fetch|Heartbeat|Group|OffsetCommit/.test(api) ? 'consumer' : null

@@ -52,7 +52,6 @@ export interface ApplicationStall extends StalledClients {
   /** The records in the input topic, and whether one of them cannot be decoded. */
   readonly inputs: readonly RecordPosition[]
   readonly hasUndecodable: boolean
-  /** The names of the faults that have fired. */
   readonly faults: readonly string[]
 }
 

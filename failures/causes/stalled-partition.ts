@@ -1,4 +1,4 @@
-// Why a partition cannot make progress. The rows need only the cluster's present state.
+// Why a partition cannot make progress. The rules need only the cluster's present state.
 import type { ClientState, CutState, MessageEndpoint } from '../history/traffic.ts'
 import { fits, type Rule } from './rule.ts'
 
@@ -96,7 +96,7 @@ export function findStall(
   return row && { row, text: row.text(facts) }
 }
 
-/** Saves examining each of a thousand partitions for every frame of the dashboard. */
+/** A fast path, so that the dashboard does not run every rule on every partition in each frame. */
 function isHealthy({ leader, isr, replicas }: Partition, cluster: StalledCluster): boolean {
   const hasCuts = cluster.cuts.length + (cluster.stalledFetches?.length ?? 0) > 0
   if (hasCuts || leader < 0 || isr.length < replicas.length) return false
@@ -166,12 +166,12 @@ function findCutRoles(
     .map(([role]) => role)
 }
 
-/** Why the metadata cannot change, or `broker` cannot learn of a change. It completes "because". */
+/** Says why the metadata cannot change, or why `broker` cannot see a change. Follows "because". */
 function explainFrozenMetadata(
   { nodes, cuts }: StalledCluster,
   broker?: number,
 ): string | undefined {
-  // A frame does not always include the controllers.
+  // A dashboard frame does not always include the controllers.
   const voters = nodes.filter(({ quorum }) => quorum?.isVoter === true)
   if (voters.length === 0) return undefined
 

@@ -1,9 +1,9 @@
-// The interface against which every fault is written. A node or a client is known by its name.
+// The interface that every fault is written against. Nodes and clients are identified by name.
 import type { Random } from '../../src/ports/random.ts'
 import type { PartitionMetadata, TargetNode } from './resolve-target.ts'
 import type { MaybeSteps, Steps } from './steps.ts'
 
-/** What a fault has done to the cluster. */
+/** The change that a fault has made to the cluster. */
 export interface Effect {
   /** Absent if there is nothing to undo. */
   readonly undo?: () => MaybeSteps
@@ -86,9 +86,9 @@ export interface Capabilities {
   readonly power: { cut(node: string, tear: 'ordered' | 'any' | undefined): Steps<boolean> }
   /** The node is down, and its next start finds the disk empty. */
   readonly wiping: { wipe(node: string): void }
-  /** The result restores the backup, while the node is down. */
+  /** Returns a function that restores the backup. Call it while the node is down. */
   readonly backups: { find(node: string, ageMs: number): (() => void) | null }
-  /** The result corrupts the files, while the node is down. */
+  /** Returns a function that corrupts the index files. Call it while the node is down. */
   readonly indexes: {
     find(
       node: string,
@@ -118,7 +118,7 @@ export interface Capabilities {
     /** Throws if the cluster rejects it. */
     send(request: AdminRequest): Steps
     findTopic(name: string): Steps<TopicSpec | undefined>
-    /** Includes those of the internal topics. */
+    /** The result includes the partitions of internal topics. */
     listPartitions(): Steps<readonly FaultPartition[]>
   }
   /** An address is `host:port`. Clients bootstrap from one that never changes. */
@@ -154,7 +154,7 @@ export interface Capabilities {
 
 export type Capability = keyof Capabilities
 
-/** Each completes "The cluster cannot ...". */
+/** Each text completes "The cluster cannot ...". */
 export const CAPABILITIES: Readonly<Record<Capability, string>> = {
   processes: 'kill and start nodes',
   shutdown: 'shut a node down cleanly',
@@ -188,7 +188,7 @@ export interface ClusterNode extends TargetNode {
 interface ClusterCore {
   /** A cluster may have the methods of a capability that its platform or options rule out. */
   readonly capabilities: readonly Capability[]
-  /** In order of ID. */
+  /** The nodes, sorted by ID. */
   readonly nodes: readonly ClusterNode[]
   readonly clientNames: readonly string[]
   readonly random: Random

@@ -12,7 +12,7 @@ export type FaultStep =
   | { readonly kind: 'destroyed'; readonly topic: string }
   | { readonly kind: 'password'; readonly user: string; readonly password: string }
 
-/** The runner's part in a fault with several steps. It may wait in either method. */
+/** The callbacks through which a runner follows a fault with several steps. Both may wait. */
 export interface FaultObserver {
   report(text: string, change?: FaultStep): Steps
   /** Called between two steps, so that the clients can work with the cluster as it is now. */
@@ -54,7 +54,7 @@ export interface FaultDefinition<
 > {
   /** The name that users see, if it differs from the kind that schedules and traces store. */
   readonly name?: string
-  /** Its entry in the reference. */
+  /** The fault's description in the reference manual. */
   readonly effect: string
   readonly needs: readonly Needs[]
   /** `one-node` excludes the target `all`. A `machine` is a node or a client. */
@@ -68,8 +68,8 @@ export interface FaultDefinition<
   /** The parameters of each form that a rehearsal tries. Default: one form without parameters. */
   readonly variants?: readonly ParamsOf<Entries>[]
   /**
-   * What shows that it has tested something: records in flight (the default), a disk operation that
-   * it has affected, or a fetch from a follower.
+   * The evidence that the fault has tested something: records in flight (the default), an affected
+   * disk operation, or a fetch from a follower.
    */
   readonly witness?: 'disk-operation' | 'follower-fetch'
   /**
@@ -78,7 +78,7 @@ export interface FaultDefinition<
    */
   readonly harm?: 'none' | 'disables' | 'loses-tail' | 'corrupts' | 'elects-unclean'
 
-  /** Continues the name of its target: "was killed". */
+  /** The verb phrase that follows the target's name, such as "was killed". */
   readonly verb: string
   /** Completes "Broker 2 has ..." while the fault lasts. */
   readonly condition?: string

@@ -8,13 +8,13 @@ export interface FaultRequest {
   readonly kind: ClusterFaultKind
   /** A name or a selector; for a fault of a topic, its name. */
   readonly target: string
-  /** The caller has validated them. */
+  /** The caller must have validated these parameters. */
   readonly params?: Readonly<Record<string, unknown>> | undefined
 }
 
 const SETTLE_MS = 300
 
-/** For a runner that cannot see when its clients have caught up, and gives them a fixed time. */
+/** Returns an observer that gives the clients a fixed time, for a runner that cannot watch them. */
 export function timedObserver(
   cluster: FaultCluster,
   onStep: (text: string) => void,

@@ -85,7 +85,7 @@ export const hold = defineFault({
   },
 })
 
-/** FoundationDB's swizzle-clogging. */
+/** FoundationDB's simulator calls this fault swizzle-clogging. */
 export const clog = defineFault({
   effect: 'Cuts off several machines one by one and reconnects them in a different order.',
   needs: ['cuts'],

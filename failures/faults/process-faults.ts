@@ -134,7 +134,7 @@ export function untilRestart({ processes }: ClusterWith<'processes'>, node: stri
   return { undo: () => processes.start(node) }
 }
 
-/** Its undo leaves a node alone that was down before. */
+/** Takes nodes down together. The undo restarts only the nodes that this call took down. */
 export function* takeDownTogether(
   { processes }: ClusterWith<'processes'>,
   nodes: readonly ClusterNode[],

@@ -56,7 +56,7 @@ export function runSteps<T>(
   advance(() => steps.next())
 }
 
-/** Runs steps that nobody waits for. An error is a bug, and is thrown. */
+/** Runs steps that nobody waits for. An error in them is a bug, so it is rethrown. */
 export function launch(steps: MaybeSteps<unknown>): void {
   runSteps(
     steps,
@@ -77,7 +77,7 @@ export function* attempt(steps: Steps): Steps<boolean> {
   }
 }
 
-/** Runs these at the same time. Throws the first error when all of them have ended. */
+/** Runs the steps concurrently. When all of them have ended, it throws the first error. */
 export function* together(all: readonly MaybeSteps<unknown>[]): Steps {
   if (all.length === 0) return
 

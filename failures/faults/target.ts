@@ -1,4 +1,3 @@
-/** A parsed fault target. */
 export type ParsedTarget =
   | { readonly kind: 'name'; readonly name: string }
   | { readonly kind: 'leader'; readonly topic: string; readonly partition: number }

@@ -1,4 +1,4 @@
-// How a fault with several steps waits for the cluster.
+// The waits that a fault with several steps uses between them.
 import { TimeoutError } from '../../src/base/errors.ts'
 import type { ReplicaAssignment, ClusterWith, FaultCluster, FaultPartition } from './cluster.ts'
 import { wait, type Steps } from './steps.ts'

@@ -13,11 +13,10 @@ interface PartitionEntry extends TopicPartition {
   readonly atMs: number
 }
 
-/** How far a request got. */
+/** The progress of a request: whether the broker responded, and whether the client got it. */
 export interface RequestOutcome {
   /** Null until the broker has responded; `NONE` for success. */
   error: string | null
-  /** When the broker responded. */
   respondedMs?: number
   /** Whether the application was sent that response. */
   isDelivered: boolean

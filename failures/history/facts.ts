@@ -2,7 +2,7 @@
 // data. The name of a topic is empty if the broker did not know its ID.
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 
-/** Whose request it is. An ID is null if the request has none. */
+/** The identity of a request's sender. An ID is null if the request has none. */
 export interface RequestSender {
   readonly group: string | null
   /** Empty until the coordinator has assigned an ID. */
@@ -34,7 +34,7 @@ interface Member {
 }
 
 interface WithRecords {
-  /** Undecoded, and only borrowed from the message; see `withoutBytes`. */
+  /** The undecoded records. The broker reuses this buffer; see `withoutBytes`. */
   readonly bytes: Buffer | null
 }
 
@@ -106,10 +106,10 @@ export interface Join extends Member {
   readonly timeouts?: { readonly sessionMs: number; readonly rebalanceMs: number }
 }
 
-/** From a member or a broker, or in response to one. */
+/** A heartbeat of a group member or a broker, or the response to one. */
 interface Heartbeat {
   readonly kind: 'heartbeat'
-  /** Whether it says more than that its sender is alive. */
+  /** Whether the heartbeat reports a change, instead of only showing that its sender is alive. */
   readonly hasNews: boolean
   readonly epoch?: number
   readonly isFenced?: boolean
@@ -139,7 +139,7 @@ export type RequestFact =
   | (WithRecords & { readonly kind: 'forwarding' })
 
 interface Result {
-  /** The index of the request's fact that this is the result of, or -1. */
+  /** The index of the request's fact to which this result belongs, or -1. */
   readonly settles: number
 }
 
@@ -153,7 +153,7 @@ export interface WrittenBatch extends TopicPartition, Result {
 export interface Rejected extends Result, Pick<RequestSender, 'group'> {
   readonly kind: 'rejected'
   readonly error: string
-  /** Empty, and null, for an error that belongs to no topic or partition. */
+  /** For an error of the whole request, `topic` is empty and `partition` is null. */
   readonly topic: string
   readonly partition: number | null
   /** -1 unless a batch is in the log, which it can be despite an error. */
@@ -165,7 +165,7 @@ export interface Fetched extends TopicPartition, WithRecords {
   readonly kind: 'fetched'
   readonly from: number
   readonly to: number
-  /** Without transaction markers. */
+  /** The number of records, excluding transaction markers. */
   readonly records: number
   readonly isReadCommitted: boolean
   readonly isShare: boolean

@@ -20,7 +20,7 @@ import type { CommandChange } from './setup/command-change.ts'
 
 export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
 
-/** What one run without faults has shown. */
+/** The result of a baseline run, which has no faults. */
 export interface Learned {
   readonly observations: readonly BaselineObservation[]
   /** How long outputs kept arriving after the input had been committed. */
@@ -48,7 +48,7 @@ export interface RunResult {
   readonly groups?: readonly string[]
   readonly crashes: number
   readonly skips: Skips
-  /** What may correct a mistake in the setup. */
+  /** Changes to the command line that may correct a mistake in the setup. */
   readonly changes: readonly CommandChange[]
 }
 

@@ -56,7 +56,7 @@ export interface AppRunOptions {
   readonly upgradeStart?: UpgradeStart
   /** Ends the run once it is known which inputs have outputs, without a verdict. */
   readonly isProbe?: boolean
-  /** Takes the place of the schedule, and resolves with whether to go on. The run ends like a probe. */
+  /** Replaces the fault schedule, and resolves with whether to continue. The run has no verdict. */
   readonly drive?: (run: DrivenRun) => Promise<boolean>
   /** Default: new clusters. The run starts and stops it. */
   readonly environment?: RunEnvironment
@@ -91,7 +91,7 @@ class AppRun {
   readonly #logged = new Set<number>()
   readonly #environment: RunEnvironment
   readonly #listeners: ((event: RecordedEvent) => unknown)[] = []
-  /** Gets its state from `setup`. */
+  /** The context of the scenario's hooks. Its `state` is the result of `setup`. */
   #run: RunContext
   #isSetUp = false
   #isDelivered = false
@@ -159,13 +159,13 @@ class AppRun {
       })
     }
 
-    // What happens during the cleanup is no evidence, unless the cleanup fails.
+    // The history ends before the cleanup, so only a failure of the cleanup affects the verdict.
     const { events, faults, contents } = history.end()
     const endMs = this.#clock.nowMs()
     const problems = (await this.#close()).map(
       (message) => ({ kind: 'error', atMs: endMs, message }) as const,
     )
-    // A violation or an interrupt would hide what the cleanup has left behind.
+    // Cleanup problems are logged here, because a violation or an interrupt would hide them.
     for (const { message } of problems) {
       this.#options.onProgress?.({ kind: 'log', atMs: null, text: this.#redactor.redact(message) })
     }
@@ -281,7 +281,7 @@ class AppRun {
     this.#learned = await watch.conclude(await isStateless())
   }
 
-  /** The faults must find a steady state, whose requests also show the application's habits. */
+  /** Waits for a steady state, whose requests also show how the application normally behaves. */
   async #warmUp({ app, workload }: AppSession, flow: InputFlow | null): Promise<boolean> {
     const { baseline, faults } = this.#options
     const isReplay = typeof baseline === 'object' && baseline.replay !== null
@@ -478,6 +478,6 @@ async function checkStep({ catchUp, completion }: InputFlow, hasKind: boolean): 
   const stall = hasKind ? await catchUp.wait() : catchUp.stall
   if (stall !== null) return completion.giveUp(stall.quietMs, stall.silent)
 
-  // Without the wait above, a restart could repair a stall.
+  // This check may restart the application, so it must follow the wait that detects a stall.
   return completion.check(hasKind)
 }

@@ -42,7 +42,7 @@ const FINAL_GRACE_MS = 200
 const SILENCE_MS = 20_000
 /** How long an output may follow its commit before the runner restarts the application to look for it. */
 const PATIENCE_MS = 2000
-/** The same without a commit, as for a service that stores what it accepts in an outbox. */
+/** Replaces `PATIENCE_MS` if there are no commits, as in a service with an outbox. */
 const UNCOMMITTED_PATIENCE_MS = 10_000
 
 export interface SessionOptions extends Omit<ApplicationOptions, 'log'> {
@@ -54,7 +54,7 @@ export interface SessionOptions extends Omit<ApplicationOptions, 'log'> {
   readonly log: (text: string, step: ScenarioStep) => void
 }
 
-/** What exists only if the scenario has an input or a workload. */
+/** The components that exist only if the scenario has an input or a workload. */
 export type InputFlow = BaselineWatchOptions & {
   readonly catchUp: CatchUp
   readonly completion: Completion

@@ -14,11 +14,11 @@ const SAMPLE_RECORDS = 120
 const REPLAY_RECORDS = 600
 
 export interface LearnedBaseline extends Omit<Learned, 'observations'> {
-  /** One for each expectation that is not a custom check. */
+  /** One model for each expectation that is not a custom check. */
   readonly models: readonly OutputModel[]
   /** The input that every run must repeat; null if the models extend to new IDs. */
   readonly replay: InputPlan | null
-  /** Such as risky client settings, which the user may want to change before the faults run. */
+  /** Warnings, such as risky client settings, that the user may want to act on before the faults. */
   readonly warnings: readonly string[]
 }
 

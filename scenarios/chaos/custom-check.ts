@@ -40,7 +40,7 @@ export async function runCustomCheck(
   return { result: 'passed', detail: typeof value === 'string' ? value : '' }
 }
 
-/** A list may be the missing IDs or the stored ones, and the same goes for a count. */
+/** Whether a result is a list or a count, which could mean either the missing or the stored IDs. */
 function isAmbiguous(result: unknown): boolean {
   if (result === null || typeof result === 'number' || typeof result === 'bigint') return true
   // This is what `Promise.all` makes of several checks that have passed.

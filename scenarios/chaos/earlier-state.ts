@@ -41,7 +41,7 @@ export class EarlierState {
     return this.#isRemembered ? this.#makeInconclusive(result, 'repeat') : result
   }
 
-  /** For a run on a copy of the files, which a repeat would find unchanged. */
+  /** Like `review`, for a run on a copy of the files, where a repeat would prove nothing. */
   reviewCopy<Result extends RunResult>(result: Result, writesFiles: boolean): Result {
     const mayHaveEarlierState =
       writesFiles &&

@@ -48,7 +48,7 @@ const MAX_REPLICAS = 3
 const CONNECT_IDS = 'connect(or)?($|-)'
 /** The client IDs of Connect tasks. */
 const TASK_IDS = /^connector-(consumer|producer|dlq-producer)-/
-/** Limit the time that each fault of a worker takes. */
+/** Short session timeouts, which limit the time that each fault of a worker takes. */
 const SESSION_MS = { own: 2000, java: 4000 }
 const HEARTBEAT_MS = 300
 const COMMIT_INTERVAL_MS = 500
@@ -63,16 +63,16 @@ type BrokerProxy = (port: number) => Promise<number>
 
 /** The clusters of one run, and the application as those clusters see it. */
 export class RunEnvironment {
-  /** By alias, starting with the scenario's `cluster`. */
+  /** The clusters by alias, starting with the scenario's `cluster`. */
   readonly clusters = new Map<string, Cluster>()
   /** Matches the IDs that belong to the application; undefined if all do. */
   readonly appIds: RegExp | undefined
-  /** It sees requests only if a fault needs that. */
+  /** The watch sees requests only if a scheduled fault needs them. */
   readonly clients = new ClientWatch()
   readonly #scenario: Scenario
   readonly #faults: readonly ScheduledFault[]
   readonly #proxy: BrokerProxy | undefined
-  /** By the port of a broker. */
+  /** The port of each proxy, by the port of its broker. */
   readonly #proxyPorts = new Map<number, number>()
   readonly #links: ClusterLink[] = []
   #linking: Promise<void> = Promise.resolve()
@@ -246,7 +246,6 @@ export class RunEnvironment {
     return (await this.countFetches({ topic, partition })) > 0
   }
 
-  /** Whether the application has sent a request to any cluster. */
   async hasConnected(): Promise<boolean> {
     const counts = [...this.clusters.values()].map((cluster) => this.countRequests({}, cluster))
     return (await Promise.all(counts)).some((count) => count > 0)
@@ -282,7 +281,6 @@ export class RunEnvironment {
     return members.length
   }
 
-  /** The members of the application's groups. */
   async members(): Promise<readonly Member[]> {
     const all = (await this.#groups()).map((group) => this.#membersOf(group))
     return (await Promise.all(all)).flat()

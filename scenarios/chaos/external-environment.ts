@@ -25,7 +25,7 @@ const UNSEEN_START_MS = 15_000
 export interface ExternalCluster {
   /** `bootstrap.servers` and the security configs. */
   readonly connection: Properties
-  /** None of them may exist. */
+  /** The topics that the run creates. None of them may exist yet. */
   readonly topics: readonly string[]
   readonly partitions: number
   /** The application's groups, as far as they are known. None of them may have members. */
@@ -86,7 +86,7 @@ export class ExternalEnvironment extends RunEnvironment {
       )
     }
 
-    // One at a time, so that a topic which someone else has just created is never deleted.
+    // Topics are created one at a time, so that the cleanup never deletes another client's topic.
     for (const name of topics) {
       await this.#admin.createTopics([{ name, partitions }])
       this.#created.push(name)

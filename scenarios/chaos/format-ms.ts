@@ -1,4 +1,3 @@
-/** Formats a duration for messages. */
 export function formatMs(durationMs: number): string {
   return durationMs < 1000 ? `${durationMs} ms` : `${Number((durationMs / 1000).toFixed(1))} s`
 }

@@ -58,7 +58,7 @@ export function idOf(record: RecordContent, match: RecordMatch): string | null {
   return Object.hasOwn(record.headers, name) ? (record.headers[name] ?? null) : null
 }
 
-/** For messages: `key`, `header "id"` or `JSON field "order.id"`. */
+/** Returns `key`, `header "id"` or `JSON field "order.id"`. */
 export function describeMatch(match: RecordMatch): string {
   const name = JSON.stringify(match.slice(match.indexOf(':') + 1))
   if (match.startsWith('json:')) return `JSON field ${name}`

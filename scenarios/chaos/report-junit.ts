@@ -9,7 +9,6 @@ const NOT_XML = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu
 export interface JUnitTestCase {
   readonly name: string
   readonly tookMs: number
-  /** The report as text. */
   readonly text: string
   /** Null for a pass. A problem without a type is an error instead of a failure. */
   readonly problem: { readonly message: string; readonly type?: string } | null

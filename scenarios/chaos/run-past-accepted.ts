@@ -7,7 +7,6 @@ import { isAccepted, withViolations } from './verdict/accepted.ts'
 
 export interface AcceptOptions {
   readonly accept: Scenario['accept']
-  /** Runs the faults with these numbers. */
   readonly run: (numbers: readonly number[]) => Promise<RunOutcome>
   readonly rerun: (numbers: readonly number[]) => string
   readonly onAccepted: (group: ViolationGroup, omitted: string) => void

@@ -85,7 +85,6 @@ export function requiresBaseline(each: DeliveryExpectation | SinkExpectation): b
   return isAnyTopic || each.guarantee === 'final-value' || each.values === 'baseline'
 }
 
-/** The variable that has the URL of the HTTP sink. */
 export const SINK_URL = 'SINK_URL'
 
 export function isHttpSink(each: Expectation): boolean {

@@ -11,7 +11,7 @@ import {
 
 type Findings = Pick<RunReport, 'error' | 'violation' | 'checks' | 'stall'>
 
-/** Knows the secrets that the application is given, and may therefore print. */
+/** Returns a redactor for the secrets that the application is given, and may therefore print. */
 export function createRedactor(scenario: Scenario): Redactor {
   const { cluster = {}, clusters = {}, links = [] } = scenario
   const app = commandOf(scenario)

@@ -4,7 +4,6 @@ import type { RunOutcome } from './app-outcome.ts'
 import type { Cause, ShrunkSchedule, Violation } from './report.ts'
 
 export interface ShrinkOptions {
-  /** Runs the faults with these numbers. */
   readonly run: (numbers: readonly number[]) => Promise<RunOutcome>
   /** No attempt starts after this time. */
   readonly limitMs: number

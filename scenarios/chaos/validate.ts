@@ -186,7 +186,6 @@ export function defineScenario<State = unknown>(scenario: Scenario<State>): Scen
   return scenario
 }
 
-/** The scenario that a negative control runs. */
 export function applyControl(scenario: Scenario, { change }: NegativeControl): Scenario {
   return { ...scenario, ...change, negativeControls: undefined }
 }

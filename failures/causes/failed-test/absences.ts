@@ -1,4 +1,4 @@
-// Clients and records that the test counts on and that never arrived, and records that it did not expect.
+// Expected clients and records that never arrived, and records that the test did not expect.
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import { apisSince, eventsOf, settingsFor, topicsOf, unmetCall, type Activity } from './activity.ts'
 import { countDelivered, hasReadRecords } from './consumers.ts'
@@ -198,7 +198,7 @@ function* examineEmptyTopics(test: Activity) {
   const fetched = countDelivered(processor?.reads ?? [], all)
 
   for (const { topic, consumer } of findAwaitedTopics(test)) {
-    // An application's other consumers are idle in most of its tests.
+    // A consumer from before the test is often idle, so it counts only if it is new and nobody read.
     if (consumer !== null && (!consumer.isNew || hasReadRecords(test))) continue
     yield { topic, consumer, processor, fetched }
   }

@@ -24,7 +24,7 @@ export interface FixtureCall {
 export interface Period {
   readonly sinceMs: number
   readonly untilMs: number
-  /** Which tests it covers. An `unbounded` one ends with the failure, and may have earlier tests. */
+  /** The tests that the period covers. An `unbounded` period may include earlier tests. */
   readonly scope: 'test' | 'concurrent' | 'unbounded' | 'suite'
   /** The test's error messages, if they are known. */
   readonly failure?: string
@@ -34,18 +34,18 @@ export interface Period {
   readonly connectFailures: Events
 }
 
-/** Unless a member says otherwise, it covers only the period. */
+/** Each field covers only the period, unless its comment says otherwise. */
 export interface Activity extends Period {
   /** If false, requests are missing, so that their absence proves nothing. */
   readonly isComplete: boolean
   /** When the cluster became ready, or was last reset. */
   readonly readyMs: number
-  /** Since the start or the last reset, also before the period. */
+  /** The topics created since the start or the last reset, including those before the period. */
   readonly createdTopics: readonly string[]
   /** The topics that any earlier reset deleted or emptied. */
   readonly resetTopics: ReadonlySet<string>
   readonly view: ClusterView
-  /** Without the fixture's client and those of Connect workers and registries. */
+  /** Excludes the fixture's client, and the clients of Connect workers and registries. */
   readonly clients: readonly LoggedClient[]
   /** Healthy clients get routine errors too, and handle them by themselves. */
   readonly errors: readonly (LoggedError & { readonly isRoutine: boolean })[]
@@ -101,19 +101,19 @@ export interface FailedSend extends Sent {
 }
 
 export interface Consumer {
-  /** Such as `group "billing"`. */
+  /** A label for messages, such as `group "billing"`. */
   readonly name: string
   readonly group: string | null
   readonly clientId: string
-  /** Those that were in the group at any time in the period, in the order in which they joined. */
+  /** The members that were in the group at any time in the period, in join order. */
   readonly members: readonly LoggedMember[]
   readonly topics: readonly string[]
   /** A Fetch names no group, so these may include reads of another group with the same client ID. */
   readonly reads: readonly LoggedRead[]
   readonly hasRecords: boolean
-  /** What was written to its topics in the period. */
+  /** The writes to the consumer's topics during the period. */
   readonly input: readonly Write[]
-  /** By `topic-partition`. */
+  /** The committed offsets, by `topic-partition`. */
   readonly committed: ReadonlyMap<string, number>
   readonly status: GroupView | undefined
   /** Whether it joined or started to fetch in the period. */
@@ -126,7 +126,7 @@ export interface EarlierTests {
   readonly records: readonly KnownRecord[]
   /** The group members that earlier tests have started. */
   readonly members: readonly (LoggedMember & { test: EarlierTest; isFenced: boolean })[]
-  /** Those of the period. */
+  /** The offset commits during the period. */
   readonly commits: readonly (TopicPartition & { group: string; offset: number; atMs: number })[]
 }
 
@@ -143,7 +143,7 @@ export interface KnownRecord extends Omit<Sent, 'records'> {
   readonly during: EarlierTest | undefined
   /** The earlier test that called `k.produce` for it, or that opened its connection. */
   readonly author: EarlierTest | undefined
-  /** If false, only time ties the connection to its author, and later tests may share the client. */
+  /** If false, the author was inferred from timing alone, and later tests may share the client. */
   readonly isAuthorKnown: boolean
 }
 
@@ -205,7 +205,6 @@ export function hasConnected(clients: readonly LoggedClient[], { sinceMs }: Peri
   return apisSince(clients, sinceMs).includes('ApiVersions')
 }
 
-/** The distinct topics of calls, writes, errors or consumers. */
 export function topicsOf(
   ...lists: (readonly { topic?: string; topics?: readonly string[] }[])[]
 ): ReadonlySet<string> {

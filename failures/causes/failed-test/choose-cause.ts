@@ -1,4 +1,4 @@
-// A finding says what happened. It is the likely cause only if something ties it to the failure.
+// Chooses the likely cause: a finding qualifies only if some evidence links it to the failure.
 import { exceptionClassOf } from '../../../src/client/exception-classes.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import { ABSENCES } from './absences.ts'
@@ -23,10 +23,10 @@ export const FAILED_TEST: readonly FailedTestRule[] = [
   POSSIBLE_EARLIER_TEST,
 ].flat()
 
-/** Negative tests provoke these on purpose. */
+/** The causes that are errors. A negative test provokes them on purpose. */
 const ERRORS = new Set([...SERVER_ERRORS, ...REJECTIONS].map(({ cause }) => cause))
 const HANDSHAKE_APIS = /^(ApiVersions|Sasl.*)$/
-/** These give a client no error code, so it can report only a failed connection. */
+/** With these causes a client gets no error code, so it can report only a failed connection. */
 const UNREACHABLE = new Set([
   'security-protocol',
   'unsupported-version',
@@ -35,9 +35,9 @@ const UNREACHABLE = new Set([
 ])
 const CONNECTION_FAILURE =
   /ECONN(REFUSED|RESET)|connection.?(error|refused|reset|closed)|closed connection|NoBrokersAvailable|broker transport failure/i
-/** Kafka has reworded the ends of some messages since clients copied them. */
+/** Only this prefix of a message is compared, because Kafka has reworded some endings. */
 const STABLE_MESSAGE_LENGTH = 50
-/** A shorter message could be in any failure. */
+/** A shorter message could occur in any failure text by chance. */
 const MIN_QUOTE_LENGTH = 12
 
 interface Choice {

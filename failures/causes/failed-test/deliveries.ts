@@ -1,4 +1,4 @@
-// The subjects of the rows about missed records, each with the facts that the history shows.
+// Finds the consumers and records that the rules in missed-records.ts examine.
 import type { LoggedMember } from '../../history/logs/consumer-log.ts'
 import { findLagPattern, LOOP } from '../lagging-consumer.ts'
 import { apisSince, eventsOf, topicsOf, unmetCall, type Activity, type Write } from './activity.ts'
@@ -23,7 +23,7 @@ export function* transactions(test: Activity) {
     const { topic, atMs, transaction } = it
     if (transaction?.state === 'open') return written.has(keyOf(it))
     if (isCommitted(it) || atMs < test.sinceMs) return false
-    // Tests abort on purpose, so that counts only if it leaves a topic without records.
+    // Tests abort on purpose, so an abort counts only if it leaves a topic without records.
     return transaction?.state === 'aborted'
       ? !committedMs.has(topic)
       : atMs > (committedMs.get(topic) ?? 0)
@@ -116,7 +116,7 @@ export function* skippedRecords(test: Activity) {
   }
 }
 
-/** The missed records of a consumer that did not get as far. */
+/** The missed records of a consumer whose position never reached them. */
 export function* unreachedRecords(test: Activity) {
   for (const it of findMissed(test)) {
     const { past, first, members, status } = it

@@ -1,4 +1,4 @@
-// The work of an earlier test that reaches into this one, and a service that ended with such a test.
+// Finds the clients of an earlier test that affect this test, and services that ended with it.
 import { keyOf } from '../../../src/base/topic-partition.ts'
 import { hasConnected, unmetCall, type Activity } from './activity.ts'
 import { clientName, quote } from './phrases.ts'
@@ -28,14 +28,14 @@ export const FENCED_SERVICE: FailedTestRule = row('fenced-service', examineFence
   advice: 'if the service is meant for the whole file, start it in beforeAll instead of in a test',
 })
 
-/** For the summary. A client that an earlier test has connected may well serve all tests. */
+/** Returns lines for the summary only, because an earlier test's client may serve all tests. */
 export function describeEarlierWork(
   test: Activity,
   others: readonly FailedTestFinding[],
 ): readonly string[] {
   const finding = others.find(({ cause }) => cause === 'earlier-test')
   if (finding !== undefined) return [finding.text()]
-  // Any other such finding is the headline.
+  // Any other `earlier-test` finding is already the headline of the diagnosis.
   if ([...examineOrigins(test)].length > 0) return []
 
   const record = test.earlierTests.records.find((it) => it.author && it.atMs >= test.sinceMs)
@@ -64,7 +64,7 @@ function writerOf(clientId: string | null): string {
   return clientId === null ? 'produce call' : clientName(clientId)
 }
 
-/** A test that starts a consumer of its own does not count on that of a failed test. */
+/** A test that starts its own consumer does not depend on the consumer of a failed test. */
 function* examineFencedMembers(activity: Activity) {
   const { earlierTests, consumers, clients, view } = activity
   const call = unmetCall(activity)

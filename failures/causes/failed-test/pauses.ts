@@ -4,19 +4,19 @@ import { findEviction, hasPollTimeout } from './deliveries.ts'
 import { quote } from './phrases.ts'
 import { row, type FailedTestFinding, type FailedTestRule } from './row.ts'
 
-/** How test runners and clients report that a wait has ended in vain. */
+/** Matches the messages with which test runners and clients report a timeout. */
 export const TIMEOUT: RegExp = /timed.?out|timeout(error|exception| of | \(?>)|deadline exceeded/i
 /** How clients report the timeout of one request, record or connection attempt. */
 const REQUEST_TIMEOUT = /(local:|request|message).{0,60}timed.?out|connection time(d )?out/i
 /** The errors that a member or a producer gets after its session or transaction has expired. */
 const AFTER_EXPIRY =
   /^(UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|.*FENCED.*|INVALID_(PRODUCER_EPOCH|TXN_STATE))$/
-/** These send heartbeats from the paused thread, so brokers in other processes do not help. */
+/** These libraries send heartbeats from the paused thread, so even remote brokers expire them. */
 const JAVASCRIPT_LIBRARY = /^(kafkajs|platformatic)/
 
 /** A busy machine causes shorter pauses in many tests. */
 const NOTABLE_PAUSE_MS = 2000
-/** Stands in for the timeouts of a member whose requests do not have them (KIP-848). */
+/** The assumed timeout of a member whose requests carry no timeouts (KIP-848). */
 const UNKNOWN_TIMEOUT_MS = 2000
 
 const AVOID_PAUSE = 'remove the breakpoint or the blocking call'
@@ -59,7 +59,7 @@ export function followsFromPause(
   return AFTER_EXPIRY.test(error ?? '') && findings.some((it) => it.cause === 'expired-in-pause')
 }
 
-/** A long pause that is no cause can still explain one, such as the duplicates of a retried request. */
+/** A long pause that is not the cause can still explain a finding, such as a retry's duplicates. */
 export function describeLongPauses(test: Activity): string | null {
   const pausedMs = sumLongPauses(test.pauses)
   const isCause = (it: FailedTestRule): boolean => it.find(test, new Map()).length > 0

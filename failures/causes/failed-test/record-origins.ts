@@ -21,7 +21,7 @@ const MIN_UNQUOTED_LENGTH = 5
 interface ParsedRecord extends KnownRecord {
   /** The key, the value, the fields that are named like an ID, and the words with a digit. */
   readonly ids: ReadonlySet<string>
-  /** Its IDs and all other words. */
+  /** The record's IDs and all of its other words. */
   readonly words: ReadonlySet<string>
 }
 
@@ -73,7 +73,7 @@ export function* examineOrigins(
   }
 }
 
-/** The earlier test called `k.produce`, or has left a client that writes beside this test's own. */
+/** Finds a record from an earlier test's `k.produce`, or from a client that such a test left. */
 function findByAuthor(
   record: ParsedRecord,
   { own }: Records,
@@ -109,7 +109,7 @@ function findByAuthor(
   return hasRival ? { ...origin, isTied: record.isAuthorKnown && isShown && !isResult } : undefined
 }
 
-/** A service from before this test has written the result of an earlier test's input. */
+/** Finds an output that a long-running service wrote for the input of an earlier test. */
 function findById(
   id: string,
   record: ParsedRecord,

@@ -1,4 +1,4 @@
-// Topics and partitions that are not available, and requests that no retry got through.
+// Unavailable topics and partitions, and requests that failed on every retry.
 import { LOOP } from '../lagging-consumer.ts'
 import { findStall } from '../stalled-partition.ts'
 import { eventsOf, topicsOf, unmetCall, type Activity, type FailedSend } from './activity.ts'
@@ -38,11 +38,11 @@ const REPLICATION_SETTINGS = new Map([
   ['__share_group_state', 'share.coordinator.state.topic.replication.factor'],
 ])
 
-/** A client cannot continue if it does not retry after these, although they are routine. */
+/** These errors are routine, but a client that does not retry after one cannot continue. */
 const FATAL_IF_FINAL = new Set(['OFFSET_OUT_OF_RANGE', 'UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION'])
-/** These APIs reject a client's probe or farewell without any harm. */
+/** An error from these APIs is harmless, because the client is only probing or leaving. */
 const HARMLESS_APIS = /^(ApiVersions|LeaveGroup|Heartbeat|.*Telemetry.*)$/
-/** Healthy clients get these many times in a row, while they wait for the cluster. */
+/** A healthy client gets these errors many times in a row while it waits for the cluster. */
 const WAITING = /^(MEMBER_ID_REQUIRED|REBALANCE_IN_PROGRESS|FETCH_SESSION_.*|TOPIC_ALREADY_EXISTS)$/
 
 export const REJECTIONS: readonly FailedTestRule[] = [

@@ -1,14 +1,13 @@
 import { fits, holds, type Conditions, type Rule } from '../rule.ts'
 import { topicsOf, unmetCall, type Activity } from './activity.ts'
 
-/** A finding takes these members from its subject, and the failure may mention them. */
+/** A finding copies these fields from its subject, and the test's failure may mention them. */
 interface Mentions {
   readonly topic?: string
   readonly topics?: readonly string[]
   readonly group?: string | null
   /** The name of the error that the client got. */
   readonly error?: string | null
-  /** The server's message. */
   readonly reason?: string
 }
 
@@ -16,9 +15,9 @@ interface Mentions {
 type InTest<Subject> = Subject & { readonly isComplete: boolean; readonly isWaiting: boolean }
 
 interface Definition<Subject> extends Omit<Rule<Subject>, 'cause'> {
-  /** If one of these holds, passing tests often show the same, so the cause is only possible. */
+  /** If a condition holds, passing tests often look the same, so the cause is only possible. */
   readonly uncertainIf?: Conditions<Subject>
-  /** What the cluster saw. It follows "likely cause:". */
+  /** Describes what the cluster saw. The text follows "likely cause:". */
   readonly text: (subject: Subject, test: Activity) => string
   readonly advice: string | ((subject: Subject, test: Activity) => string)
 }

@@ -103,13 +103,13 @@ function* examineDenials({ events, errors }: Activity) {
   for (const denial of eventsOf(events, 'authorization.denied')) {
     const own = rejections.filter((it) => it.api === denial.api && it.clientId === denial.clientId)
     const isResolved = own.length > 0 && own.every((it) => it.isResolved)
-    // Clients do without telemetry if it is denied.
+    // Clients keep working if their telemetry requests are denied.
     const isOptional = denial.api.includes('Telemetry')
     yield { ...denial, topic: denial.resource, error: own[0]?.error, isResolved, isOptional }
   }
 }
 
-/** A connector is the group of its tasks. */
+/** A finding names a connector in its `group` field, because a connector groups its tasks. */
 function* examineTasks({ view, connectFailures }: Activity) {
   for (const { name: group, connector, tasks } of view.connectors) {
     for (const { id: task, state, trace = '' } of [{ ...connector, id: null }, ...tasks]) {

@@ -1,4 +1,4 @@
-// Topics that do not exist, that are read in vain, or that are written without being read.
+// Topics that do not exist, that are read but stay empty, or that are written but never read.
 import { nearestName } from '../../../src/base/nearest-name.ts'
 import {
   eventsOf,

@@ -18,7 +18,7 @@ import { METADATA_TOPIC_ID } from '../service-topics.ts'
 export interface DecodedRequest {
   readonly api: string
   readonly body: unknown
-  /** With their names at the arrival of the request. */
+  /** The topics, with the names that they had when the request arrived. */
   readonly topics: readonly RequestedTopic[]
 }
 

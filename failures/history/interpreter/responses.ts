@@ -35,7 +35,7 @@ const INTERPRETERS: { readonly [Name in ApiName]?: Interpreter<ResponseOf<Name>>
   ],
 }
 
-/** A caller that knows of no error can save the search for them. */
+/** Pass false for `mayHaveErrors` to skip the search for errors in a response that has none. */
 export function interpretResponse(
   request: InterpretedRequest,
   body: object,

@@ -19,7 +19,7 @@ interface ResponsePart {
   readonly offset?: number
 }
 
-/** The response itself, a partition in it, or a part between them that has an error. */
+/** One level of a response: the top level, a partition, or a level in between that has an error. */
 interface Result extends Pick<Rejected, 'topic' | 'partition'> {
   readonly topicId: string
   readonly errorCode: number
@@ -82,7 +82,7 @@ function collect(
   }
 }
 
-/** Adds the results whose errors the returned facts have to `reported`. */
+/** Matches results with the request's facts. Each result whose error it returns joins `reported`. */
 function settleAll(
   request: InterpretedRequest,
   results: readonly Result[],

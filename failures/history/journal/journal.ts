@@ -9,7 +9,7 @@ import { logEntryOf, writeEntryOf } from './entry-builders.ts'
 
 /** Limits the memory for an application that uses a new client ID for each record. */
 const MAX_CLIENT_ENTRIES = 5000
-/** An estimate, without the bytes of its records. */
+/** The estimated size of an entry, excluding the bytes of its records. */
 const ENTRY_BYTES = 256
 
 const USES: Partial<Record<RequestFact['kind'], TopicEntry['use']>> = {
@@ -19,7 +19,7 @@ const USES: Partial<Record<RequestFact['kind'], TopicEntry['use']>> = {
 }
 
 export interface JournalOptions {
-  /** Its owner adds entries of its own, such as faults, to the same list. */
+  /** The list to append to. The caller adds its own entries, such as faults, to the same list. */
   readonly entries: { push(entry: JournalEntry): unknown }
   readonly generations?: Generations
   readonly maxBytes: number
@@ -120,7 +120,7 @@ export class Journal {
       const start = this.#starts.take(topicPartitionKey(topic, partition), offset)
       const qualified = this.#generations.qualify({ topic, partition, offset })
 
-      // A consumer that notices a destruction by itself resets without an error from a broker.
+      // A consumer that notices destroyed records by itself resets without an error from a broker.
       if (start?.origin === 'latest' && (start.isReset || qualified !== offset)) {
         this.#add({ kind: 'reset', atMs, topic, partition, offset: qualified })
       }
@@ -145,7 +145,7 @@ export class Journal {
 
   #noteDelivery(fact: ResponseFact, { clientId, broker }: Arrival, atMs: number): void {
     if (fact.kind === 'located') {
-      // All requests are from one application, whose last lookup counts.
+      // All requests come from one application, so its last lookup counts, whatever the group.
       const key = topicPartitionKey(fact.topic, fact.partition)
       this.#starts.addLookup(key, { ...fact, group: null })
     } else if (fact.kind === 'fetched') {

@@ -11,7 +11,6 @@ const KEPT_CONSUMERS = 200
 /** A group member's assignment as its client knows it, even if the member has been evicted. */
 export interface KnownAssignment {
   readonly group: string
-  /** The connection that received it. */
   readonly connection: FetchConnection
   /** The time since which the member has had each of its partitions. */
   readonly acquiredMs: ReadonlyMap<string, number>
@@ -32,7 +31,7 @@ export interface Position {
 
 /** How the consumers with one client ID use one partition. */
 export interface PartitionUse {
-  /** By connection. */
+  /** The fetch positions, by connection. */
   readonly positions: Map<string, Position>
   /** When an offset was last returned to a group. Null stands for ListOffsets, which names none. */
   readonly lookupsMs: Map<string | null, number>
@@ -60,7 +59,7 @@ export class PositionLog {
     return this.#uses.get(`${partition} ${clientId}`)
   }
 
-  /** Takes the facts of one request or response. */
+  /** Adds the facts of one request or response. */
   add(
     { broker, clientId, clientPort }: FetchConnection,
     facts: readonly Fact[],
@@ -128,7 +127,7 @@ export class PositionLog {
       position.offset = fact.offset
       positions.set(partition, position)
 
-      // This moves it to the end, so that the limit drops the connections that have fallen silent.
+      // Reinserting the key makes it the newest, so the limit drops the idle connections first.
       known.delete(key)
       setBounded(known, key, position, KEPT_CONSUMERS)
     }

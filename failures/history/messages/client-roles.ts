@@ -2,7 +2,6 @@ import type { ClientState } from '../traffic.ts'
 
 const MAX_TOPICS = 12
 
-/** What a client's requests have revealed about it. */
 export class ClientRoles {
   produces: readonly string[] = []
   consumes: readonly string[] = []

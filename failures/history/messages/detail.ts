@@ -27,7 +27,7 @@ const MAX_LENGTH = 8000
 /** The number of elements that each list shows. The first limit whose result fits is used. */
 const LIST_LIMITS = [10, 4, 2, 1, 0]
 const MAX_TEXT_LENGTH = 200
-/** As in Kafka, any config of a broker may be a secret, because plugins define their own. */
+/** The resource type BROKER. As in Kafka, any of its configs may be a plugin's secret. */
 const BROKER_RESOURCE = 4
 const CONTROL_TYPES = Object.keys(ControlType)
 /** The embedded messages of the classic consumer protocol. */
@@ -51,7 +51,6 @@ export function describeMessage(decoded: Decoded, own: Summary, request: Summary
   }
 }
 
-/** Where a value is in its message. */
 interface Place {
   readonly version: number
   readonly topic: string

@@ -25,7 +25,7 @@ interface Streak {
   attempts: number
   hasFailedLastClient: boolean
   rejection?: Rejection
-  /** The first Produce request to its broker since the last response. */
+  /** The first Produce request to the partition's broker since the last response. */
   unanswered?: Contact & { readonly record?: RecordCell }
   /** Whether the latest Produce request still waits on an open connection. */
   isPending?: () => boolean
@@ -71,7 +71,7 @@ export class FailedRequests {
     if (api === 'Fetch' && message.summary.error === undefined) this.#endOtherStreaks(api, contact)
   }
 
-  /** A call does not affect the result of a later one, so every replay agrees. */
+  /** Listing changes no later result, so every replay shows the same failures. */
   list(nowMs: number): readonly RequestFailure[] {
     return [...this.#streaks].flatMap(([key, streak]) => {
       // The callback keeps its request in memory.

@@ -12,11 +12,11 @@ const QUORUM_API = /^(Vote|(Begin|End)QuorumEpoch|FetchSnapshot)$/
 
 export interface MessageOptions {
   readonly header: Header
-  /** Without the size prefix. It is only borrowed. */
+  /** The frame without its size prefix. The caller may reuse the buffer. */
   readonly frame: Buffer
   /** Null for a request. */
   readonly request: ObservedMessage | null
-  /** If set, the message is interpreted at once. Returns the partitions about which it has news. */
+  /** Returns the partitions whose state the message changes. If set, decoding is not deferred. */
   readonly findChanges?: (facts: readonly Fact[], request: InterpretedRequest) => readonly string[]
   readonly topicNames: TopicNames
   /** If false, a frame that is too large to keep is only summarized. */

@@ -8,7 +8,7 @@ import { acquiredRecords, carriedRecords, changesMetadata } from './carried-reco
 import { readHeader, type Header } from './decode.ts'
 
 const MAX_PARTITIONS = 12
-/** These only read, or set up a connection. */
+/** These APIs only read state, or set up a connection. */
 const READ_ONLY_API = /^(ApiVersions|Metadata|Sasl|List)|Describe|Telemetry|StateSummary/
 
 export interface Summary extends Pick<MessageState, 'kind' | 'partitions' | 'error'> {
@@ -25,7 +25,7 @@ export interface Summary extends Pick<MessageState, 'kind' | 'partitions' | 'err
   readonly forwarded?: Header | null
 }
 
-/** What differs from the previous such message on the connection; see `Conversation`. */
+/** The partitions that changed since the connection's previous such message; see `Conversation`. */
 export type Changes = readonly string[]
 
 const ROUTINE: Summary = { kind: 'routine', partitions: [] }
@@ -141,7 +141,7 @@ function summarizeFetched(
     return { id, ...carried, ...failureOf(own) }
   })
 
-  // The end of a share session is not routine, as that of a fetch session is.
+  // An error is routine in a fetch session, but not in a share session.
   if (group !== null && failureOf(facts).error !== undefined) return { kind: 'consume', partitions }
 
   const kind = fetcher === 'follower' ? 'replicate' : 'consume'

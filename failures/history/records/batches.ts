@@ -92,7 +92,7 @@ export function isIntact({ bytes }: ParsedBatch): boolean {
   return isBatchCrcValid(bytes, 0)
 }
 
-/** For a search of the bytes. The result's CRC is not updated. */
+/** Decompresses a batch so that its bytes can be searched. The result's CRC is not updated. */
 export function decompressBatch(batch: ParsedBatch): ParsedBatch {
   const { bytes, header } = batch
   if (header.codec === 0) return batch

@@ -27,11 +27,10 @@ export interface FramedData {
   readonly payload: Buffer
 }
 
-/** A string is a GUID. */
+/** A schema's numeric ID, or its GUID as a string. */
 type SchemaId = number | string
 type FindSchema = (id: SchemaId, subject: string) => Promise<ParsedSchema>
 
-/** Finds the schemas of one topic's records. */
 export class RecordDecoder {
   readonly #find: FindSchema
   readonly #topic: string
@@ -129,7 +128,7 @@ function schemaIdOf(part: 'key' | 'value', { [part]: bytes, headers }: RawRecord
   return schemaHeaderOf(part, headers)?.id ?? (hasSchemaPrefix(bytes) ? readSchemaId(bytes) : null)
 }
 
-/** Equal for records whose keys have the same schema, and whose values do too. */
+/** Returns a key that is equal for records with the same key schema and the same value schema. */
 export function schemaIdsOf({ keyBytes, bytes }: RecordContent): string {
   return [keyBytes, bytes]
     .map((part) => (part !== null && hasSchemaPrefix(part) ? readSchemaId(part) : ''))

@@ -28,7 +28,7 @@ export function readSentBatch(sent: Buffer): (BatchSummary & Pick<Sent, 'bytes' 
   })
 }
 
-/** Empty if they are malformed. */
+/** Returns no records if the bytes are malformed. */
 export function decodeSent(bytes: Buffer | null): readonly RecordContent[] {
   const records =
     bytes && attempt(() => [...recordsOf({ bytes, header: readBatchHeader(bytes, 0) })])
@@ -52,7 +52,7 @@ export function digestSent(sent: Sent, topicId: string, wantsDigests: boolean): 
     payloadDigests: digested?.payloadDigests,
     preview: digested?.preview ?? null,
     content: isKept ? sent.bytes?.toString('latin1') : undefined,
-    // The header of a malformed batch can claim any number.
+    // The header of a malformed batch can claim any number of records.
     records: wantsDigests && digested === null ? 0 : sent.records,
     timestampMs: sent.timestampMs,
     producerId: sent.producerId,

@@ -8,7 +8,6 @@ import { formatMs } from '../format-ms.ts'
 import type { AppCommand, AppFunction, Cleanup, RunContext } from '../scenario.ts'
 
 export interface AppOptions {
-  /** The variables of a command. */
   readonly env: Readonly<Record<string, string>>
   /** Called if the application ends without being told to. `isClean` means exit code 0. */
   readonly onExit: (error: KafketteError, isClean: boolean) => void
@@ -22,7 +21,7 @@ interface FunctionOptions extends AppOptions {
 
 /** A command ended without being told to. */
 export class AppExitError extends KafketteError {
-  /** Such as "exited with code 1". */
+  /** How the command ended, such as "exited with code 1". */
   readonly how: string
 
   constructor(how: string) {
@@ -61,7 +60,7 @@ export class CommandApp {
     return this.#process?.isClosed === false && !this.#isEnding
   }
 
-  /** It takes effect at the next start. */
+  /** The new variables take effect at the next start. */
   updateEnv(changes: AppOptions['env']): void {
     this.#options = { ...this.#options, env: { ...this.#options.env, ...changes } }
   }

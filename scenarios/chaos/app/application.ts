@@ -14,17 +14,17 @@ import { foldOutput } from './fold-output.ts'
 
 /** The default `terminationGracePeriodSeconds` of Kubernetes. */
 export const GRACE_MS = 30_000
-/** A fault is logged by a poll, which a process that exits at once can beat. */
+/** The runner logs a fault from a poll, so a process can exit before its fault is logged. */
 const LOG_DELAY_MS = 200
 const MAX_CRASHES_IN_A_ROW = 5
 const FIRST_BACKOFF_MS = 250
 /** A process that has run this long did not crash during its start. */
 const STABLE_MS = 5000
 
-/** It records the starts and the exits of its processes in the run's history. */
+/** The application under test. It records its processes' starts and exits in the history. */
 export interface Application {
   readonly pacing: Pacing
-  /** How often it has failed on its own, and was restarted. */
+  /** How often the application has crashed and been restarted. */
   readonly crashes: number
   /** Patterns of the topics in which its runtime keeps offsets and heartbeats. */
   readonly ownTopics: readonly string[]
@@ -32,13 +32,13 @@ export interface Application {
   prepare?(): Promise<void>
   /** `env` has the variables that lead to the cluster and the proxies. */
   start(env: Readonly<Record<string, string>>): Promise<void>
-  /** Called between its first output and the faults. `read` takes a reading of the outputs. */
+  /** Called between the first output and the faults. `read` takes a reading of the outputs. */
   awaitSteady(read: () => Promise<void>): Promise<void>
   /** A new fault may cause a new crash, which is not part of a crash loop. */
   onFault?(): void
-  /** Whether every consumer has shown since then that it works. */
+  /** Whether every consumer has shown since `sinceMs` that it works. */
   checkConsumers?(sinceMs: number): Promise<'working' | 'waiting' | 'restarted'>
-  /** Names a process whose consumer has sent no request since then. `isFetching` is about any process. */
+  /** Names a process whose consumer has been silent since `sinceMs`. `isFetching` covers all processes. */
   findSilent?(sinceMs: number, isFetching: boolean): string | undefined
   /** Ends every process and starts it again. Returns false if one is down or has a fault. */
   restart(how: Restart): Promise<boolean>
@@ -59,11 +59,11 @@ export interface Application {
   findClues?(): Clues
 }
 
-/** What a command has shown about its setup. */
+/** Observations that help to diagnose a mistake in the command's setup. */
 export interface Clues {
   /** The end of its output. */
   readonly output: string
-  /** The files of its own that it has loaded, as one text; null in real time. */
+  /** The application's own source files that it loaded, concatenated; null in real time. */
   readonly source: string | null
   /** `{port}` stands for the port in its variable `PORT`. */
   readonly listeningPorts: readonly string[]
@@ -83,10 +83,10 @@ export interface Stray extends Address {
 }
 
 export interface Restart {
-  /** 0 kills the processes. */
+  /** The time between SIGTERM and SIGKILL. With 0, the processes are killed at once. */
   readonly graceMs: number
   readonly log: (step: FaultStep, text: string) => void
-  /** Continues the sentence about the signal. */
+  /** The reason for the restart, which is appended to the log line about the signal. */
   readonly reason: string
   /** Called between the exit and the start. */
   readonly whileDown?: () => unknown
@@ -151,7 +151,7 @@ export function quoteOutput(output: string): readonly string[] {
   return folded === '' ? [] : [`Its output ends with:\n${folded}`]
 }
 
-/** For `Clues`. A service that listens on its `PORT` needs no other. */
+/** Formats `Clues.listeningPorts`. If the service listens on its `PORT`, other ports are omitted. */
 export function namePorts(ports: Iterable<number>, own: number | undefined): readonly string[] {
   const all = [...ports]
   return own !== undefined && all.includes(own) ? ['{port}'] : all.map(String)

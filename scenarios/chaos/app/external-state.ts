@@ -30,7 +30,7 @@ export function watchExternalState(
     return (
       writableFiles.every((path) => PRIVATE_FILE.test(path)) &&
       listeningPorts.every((port) => port >= FIRST_EPHEMERAL_PORT || ownPorts.includes(port)) &&
-      // A container's own files and connections are out of sight.
+      // The runner cannot see the files and connections inside a container.
       peerPorts.length > 0 &&
       peerPorts.every((port) => ownPorts.includes(port))
     )

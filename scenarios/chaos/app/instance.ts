@@ -18,12 +18,12 @@ export class Instance {
   addedOffsetsMs: number | null = null
   startedMs = 0
   crashesInARow = 0
-  /** Whether a fault is acting on it. */
+  /** Whether a fault is acting on this instance. */
   isClaimed = false
   /** Whether `scale-out` has added it, and whether it has yet to show that it can run. */
   isExtra = false
   isOnTrial = false
-  /** Why it was removed. */
+  /** Why the instance was removed, or null. */
   removal: string | null = null
 
   constructor(number: number, port: number, command: AppCommand, options: AppOptions) {

@@ -116,7 +116,6 @@ export class Supervisor implements Application {
     return (running.length > 0 ? running : this.instances).map(({ port }) => port)
   }
 
-  /** Starts one more instance. */
   async add(): Promise<Instance> {
     const { scenario, onOutput, clock } = this.#options
     const port = await findFreePort()
@@ -229,7 +228,7 @@ export class Supervisor implements Application {
     if (await this.#restartIfClientHangs()) return 'restarted'
 
     const available = this.instances.filter(({ isAvailable }) => isAvailable)
-    // The other instances would hide one whose consumer has stopped.
+    // The progress of other instances would hide an instance whose consumer has stopped.
     const hasAbsent = this.instances.length > 1 && available.some((each) => isSilent(each, sinceMs))
     // A client may hang in a later transaction than that of the awaited inputs.
     const isInCommit = available.some(({ addedOffsetsMs }) => addedOffsetsMs !== null)
@@ -276,7 +275,7 @@ export class Supervisor implements Application {
     this.#record(null, 'exited')
   }
 
-  /** For messages, at the start of a sentence. */
+  /** Names an instance at the start of a sentence. */
   nameOf(instance: Instance): string {
     return this.instances.length > 1 || instance.isExtra
       ? `Instance ${instance.number}`

@@ -27,10 +27,10 @@ const DAY_MS = 86_400_000
 const SHOWN_TOPICS = 20
 const KEEPS_RECORDS = 'because every record must remain to be checked'
 
-/** These describe the containers and their security, for which a run has its own. */
+/** These settings describe the containers and their security, which a run replaces. */
 const OF_CONTAINERS =
   /^(kafkette|listener|ssl|sasl|zookeeper|authorizer|principal|super|delegation|metric|kafka\.metrics)\.|^(config\.providers|allow\.everyone|broker\.rack|early\.start)/
-/** The faults depend on the runner's own failure detection and internal topics. */
+/** A run keeps its own values for these, because faults need its timeouts and internal topics. */
 const OF_RUNNER =
   /^(broker|controller|controlled|metadata)\.|^replica\..*\.ms$|initial\.rebalance\.delay|^(offsets\.topic|transaction\.state\.log|share\.coordinator\.state\.topic)\./
 const OF_REPLICATION: ReadonlySet<string> = new Set([
@@ -65,7 +65,7 @@ class Adoption {
   readonly #brokers: number
   /** False if the project or the run has too few brokers for replication to be a real choice. */
   readonly #keepsReplication: boolean
-  /** What was left out, by the reason. */
+  /** The omitted settings, grouped by the reason. */
   readonly #omitted = new Map<string, Set<string>>()
 
   constructor(state: ProjectState, overrides: Overrides) {

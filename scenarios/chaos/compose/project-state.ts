@@ -21,7 +21,7 @@ export interface ProjectState {
   /** Sorted by name. */
   readonly topics: readonly ProjectTopic[]
   readonly hasRegistry: boolean
-  /** Phrases for the rest of its state, such as "2 ACLs". */
+  /** Descriptions of the rest of the project's state, such as "2 ACLs". */
   readonly others: readonly string[]
   /** The services whose scripts did not finish, and may have had more topics or configs to set. */
   readonly unfinished: readonly string[]

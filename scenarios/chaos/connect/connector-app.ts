@@ -54,7 +54,7 @@ const PACING: Pacing = {
   pollMs: 350,
   // A connector without progress may be waiting for a full batch, which less input would delay.
   backlog: { records: 150, quietMs: 10_000 },
-  // A source that follows a log sends no requests, so most resets wait for it in vain.
+  // A source that follows a log sends no requests, so most connection resets wait until this limit.
   hitTimeoutMs: 4000,
   // Workers take long to restart, and their schedule has other kills.
   maxKillsIfAhead: 1,
@@ -141,7 +141,7 @@ export class ConnectorApp implements Application {
     return true
   }
 
-  /** A worker limits its own shutdown. Once the run has ended, nothing depends on that. */
+  /** The worker limits its own shutdown time, and no verdict depends on it. */
   stop(): Promise<void> {
     return this.#workers.end(this.#workers.all, !this.#options.clock.signal.aborted)
   }
@@ -204,7 +204,6 @@ export class ConnectorApp implements Application {
       : { ...certain, cause: 'connector-config', remedy: remedies.join(' ') }
   }
 
-  /** The user's configs of the bundled connectors. */
   get #bundled(): readonly Settings[] {
     const plans = this.#scratch?.plans ?? []
     return plans.filter(({ system }) => system !== null).map(({ given }) => given)

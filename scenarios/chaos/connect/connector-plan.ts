@@ -27,7 +27,7 @@ const VERIFIES_HOST = /^https:|^swebhdfs:|verify[-_](?:full|identity)|[?&](?:tls
 const SHOWN_LENGTH = 60
 
 export interface PlanOptions extends Omit<SystemPlan, 'settings' | 'scratch'> {
-  /** Whether the user's own workload or sink is at the other end. */
+  /** Whether the user supplied the workload or the sink for the external system. */
   readonly hasHook: boolean
   /** The settings whose addresses get a proxy. By default they are detected. */
   readonly proxied: readonly string[]
@@ -38,7 +38,7 @@ export interface PlanOptions extends Omit<SystemPlan, 'settings' | 'scratch'> {
 
 export interface ConnectorPlan {
   readonly name: string
-  /** The user's config, and the one that runs. */
+  /** The user's config. `settings` is the adapted config that runs. */
   readonly given: Settings
   readonly settings: Settings
   readonly system: ExternalSystem | null

@@ -33,7 +33,6 @@ interface Pipeline {
   readonly sinks: readonly Settings[]
   readonly worker: Settings
   readonly topic: string
-  /** The fields of a generated row. */
   readonly fields: readonly string[]
 }
 
@@ -122,7 +121,7 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
   return { ...scenario, cluster: { ...scenario.cluster, brokers: options.cluster?.brokers } }
 }
 
-/** The source comes first. */
+/** Returns a plan for each connector, starting with the source. */
 async function planPipeline(
   { source, sinks, worker, topic, fields }: Pipeline,
   options: ConnectorScenarioOptions,
@@ -211,7 +210,7 @@ function hookedSink(sinks: readonly Settings[]): Settings | undefined {
   )
 }
 
-/** A bundled connector can use any topic, so the others decide. */
+/** A bundled connector can use any topic, so the other connectors determine the topic. */
 function topicOf(source: Settings | undefined, sinks: readonly Settings[]): string {
   const named = (settings: Settings): string | undefined =>
     (settings['topics']?.split(',')[0] ?? settings['topic'] ?? settings['kafka.topic'])?.trim()

@@ -14,7 +14,7 @@ const WORKER_SETTINGS = [
   /^producer\.(?:acks|enable\.idempotence|compression\.type)$/,
   /^consumer\.(?:isolation\.level|auto\.offset\.reset|max\.poll\.records)$/,
 ]
-/** Apply unless the worker declares providers of its own. */
+/** These config providers apply unless the worker declares its own. */
 const DEFAULT_PROVIDERS = {
   'config.providers': 'env,file,dir',
   'config.providers.env.class': 'EnvVarConfigProvider',
@@ -24,7 +24,7 @@ const DEFAULT_PROVIDERS = {
 const REFERENCE = /\$\{([\w.-]+):[^}]*\}/
 
 export interface ConnectorFiles {
-  /** Each has a name, and no config provider references. */
+  /** The connector configs. Each has a name, and its config provider references are resolved. */
   readonly configs: readonly Settings[]
   readonly worker: Settings
   /** Whether `worker` comes from the configuration of the user's own workers. */

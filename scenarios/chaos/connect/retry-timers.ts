@@ -8,7 +8,7 @@ const MARGIN_MS = 2000
 
 export interface RetryTimer {
   readonly backoff: readonly [setting: string, defaultMs: number]
-  /** A negative count is unlimited. */
+  /** The setting for the number of retries, and its default. A negative count is unlimited. */
   readonly retries: readonly [setting: string, defaultCount: number]
 }
 

@@ -22,11 +22,11 @@ interface RecordOptions extends Pick<Scenario, 'workload' | 'baseline'> {
 }
 
 export class ScratchPipeline {
-  /** The source comes first. */
+  /** The plan of each connector, starting with the source. */
   readonly plans: readonly ConnectorPlan[]
   readonly #pipeline: TablePipeline
   #tables: TableRun | undefined
-  /** Only the first run searches for followers, because a later one could find its predecessor. */
+  /** Set after the first search for followers, because a later search could find an earlier run. */
   #mayWrite: boolean
 
   constructor(

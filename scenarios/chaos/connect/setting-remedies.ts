@@ -3,7 +3,7 @@ import { splitList } from '../../../src/base/split-list.ts'
 import { isTrue, transformsOf, type Settings } from './systems/settings.ts'
 import type { LoggedChange } from './systems/tables/change-log.ts'
 
-// These match the messages of PostgreSQL, MySQL and SQLite.
+// These patterns match the error messages of PostgreSQL, MySQL and SQLite.
 const DUPLICATE_KEY =
   /duplicate key value|Duplicate entry|UNIQUE constraint failed|violates exclusion/
 const NO_UNIQUE_KEY = /no unique or exclusion constraint|ON CONFLICT clause does not match/

@@ -6,7 +6,6 @@ const REQUEST_MS = 5000
 
 export type Worker = Cluster['connect']['workers'][number]
 
-/** A connector or one of its tasks. */
 export interface InstanceState {
   readonly connector: string
   /** Null for the connector itself. */
@@ -56,7 +55,7 @@ export function connectorPath(name: string): string {
   return `connectors/${encodeURIComponent(name)}`
 }
 
-/** For messages: `task 0 of "orders"`. */
+/** Returns a label such as `task 0 of "orders"`. */
 export function nameOf({ connector, task }: InstanceState): string {
   return `${task === null ? 'connector' : `task ${task} of`} ${JSON.stringify(connector)}`
 }

@@ -7,9 +7,8 @@ import { readStates, type InstanceState, type Worker } from './task-states.ts'
 
 const POLL_MS = 200
 
-/** Stops and starts the Connect workers of a run. */
 export class Workers {
-  /** One fault or restart at a time acts on the workers. */
+  /** Whether a fault or a restart is acting on the workers. Only one may do so at a time. */
   isClaimed = false
   readonly #environment: { readonly cluster: Cluster }
   readonly #clock: RunClock

@@ -1,4 +1,3 @@
-// The public types of the sources and sinks outside Kafka.
 import type { Hook } from '../scenario-hooks.ts'
 
 /** A program that gets the cluster's `env`, and `KAFKETTE_FIRST_ID`, the first ID of the run. */

@@ -23,7 +23,7 @@ export class NotCreatedYetError extends KafketteError {
   }
 }
 
-/** Its message already names the hook. */
+/** An error whose message already names the hook. */
 export class HookError extends KafketteError {
   override readonly name: string = 'KafketteError'
 }

@@ -14,7 +14,7 @@ const MAX_RESPONSE_BYTES = MIB
 const EXCERPT_BYTES = 200
 const RETRIABLE_STATUSES = new Set([408, 429])
 
-/** Its message is the status and the start of the body, or else why there was none. */
+/** A failed request. The message has the status and the start of the body, or the network error. */
 export class RequestFailure extends Error {
   readonly status: number | undefined
   /** Whether a real caller would try again. */

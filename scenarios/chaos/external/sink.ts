@@ -20,7 +20,7 @@ import { HttpRecorder, type RecordingEndpoint } from './http-recorder.ts'
 export type { RecordingEndpoint, SinkRow }
 
 export interface OpenSink {
-  /** For messages, such as "the SQL sink". */
+  /** A label for messages, such as "the SQL sink". */
   readonly name: string
   readonly http: RecordingEndpoint | null
   /** The result includes everything that was stored before the call. Calls may overlap. */

@@ -1,4 +1,3 @@
-// The child process in which the SQL sink queries a SQLite database.
 import { DatabaseSync } from 'node:sqlite'
 import { serveCalls } from '../../../src/real/child-calls.ts'
 import type { SinkRow } from './hook-output.ts'

@@ -70,7 +70,7 @@ export class AppFaults {
       await this.#load(instance, context)
       if (!instance.isAvailable) continue
       await this.#restart(instance, fault, context)
-      // Restarting the next instance could repair the stall.
+      // A stall ends the rolling restart, because restarting the next instance could hide it.
       if (await catchUp?.wait()) break
     }
     return null
@@ -141,7 +141,7 @@ export class AppFaults {
     return new Set(partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition)))
   }
 
-  /** Also true if the instance can expect no partitions. */
+  /** Whether the instance owns a partition, or cannot expect to get one. */
   async #hasItsShare({ memberIds, removal }: Instance): Promise<boolean> {
     if (memberIds.size === 0 || removal !== null) return true
     const { environment, feed } = this.#options
@@ -244,7 +244,7 @@ export class AppFaults {
     await restarted
   }
 
-  /** After a fault with a kind, the wait for the application continues with progress reports. */
+  /** A fault with a kind waits briefly, because the schedule then waits and reports progress. */
   #rejoinMs({ kind }: FaultTiming): number {
     return kind === undefined ? this.#options.timeoutMs : REJOIN_MS
   }

@@ -174,7 +174,7 @@ export class BatchFaults {
     await restartApp(options, 'stop', context)
   }
 
-  /** Each backlog shows how large the next may be. */
+  /** Writes growing backlogs. The time that each one takes determines the size of the next. */
   async #growBacklog(wanted: number, context: FaultContext): Promise<void> {
     const { clock, history } = this.#options
     let count = Math.min(wanted, FIRST_BACKLOG_RECORDS)
@@ -223,7 +223,7 @@ export class BatchFaults {
     )
   }
 
-  /** Strikes when the application has begun with these records, so that it resumes within a batch. */
+  /** Interrupts the application once it has begun these records, so that it resumes within a batch. */
   async #interrupt(
     how: NonNullable<BacklogFault['interrupt']>,
     items: readonly Item[],

@@ -22,7 +22,7 @@ export async function restartBrokers(
   return missed
 }
 
-/** Stopping two of three brokers would also stop the controllers and the commits. */
+/** Stops one broker only, because stopping two of three would also stop the quorum and commits. */
 export async function shrinkIsr(
   fault: FaultTiming,
   context: FaultContext,

@@ -52,7 +52,7 @@ const DISK_HIT_MS = 10_000
 
 const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
 const CUT_OFF = { ...PEERS, all: 'the clients and the other brokers' }
-/** These are logged before they apply, so that the witness counts what the broker has in flight. */
+/** These texts are logged before the fault applies, so that in-flight records can be counted. */
 const PROCESS_TEXTS: Readonly<Partial<Record<ClusterFaultKind, readonly [string, string]>>> = {
   crash: ['is killed', 'restarts'],
   shutdown: ['shuts down', 'restarts'],

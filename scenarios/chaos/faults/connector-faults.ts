@@ -76,7 +76,7 @@ export function connectorFaults(options: ConnectorFaultOptions = {}): FaultGener
         ]
       }),
     ]
-    // Only one group's commits show whether it is ahead of its sink.
+    // With several connectors, one group's commits cannot show whether a sink is ahead of its output.
     const isLoneSink = connectors.length === 1 && hasSink
     const steps: readonly OverlappingEntries[] = [
       [['worker-kill', isLoneSink && { fault: 'kill-if-ahead' }]],

@@ -1,4 +1,4 @@
-// What the injectors of all faults share.
+// The options and the context that the injectors of all faults share.
 import { hasDefect, HAZARDS } from '../../../failures/causes/index.ts'
 import { parseDurationMs } from '../../../src/base/duration.ts'
 import type { CatchUp } from '../watch/catch-up.ts'
@@ -19,7 +19,7 @@ import type { HeldRequest, Traffic } from '../watch/traffic.ts'
 export const DEFAULT_MS = 1000
 /** How long a fault waits for something to affect. */
 export const TRIGGER_TIMEOUT_MS = 10_000
-/** The extra input with which a fault finds the application busy. */
+/** The number of extra inputs that keep the application busy while a fault fires. */
 export const BURST_RECORDS = 20
 
 export interface InjectorOptions {
@@ -33,7 +33,7 @@ export interface InjectorOptions {
   readonly workers: Workers
   readonly outputs: Outputs
   readonly progress: ApplicationProgress
-  /** These three are null without an input or a workload. */
+  /** `source`, `catchUp` and `completion` are null without an input or a workload. */
   readonly source: Source | null
   readonly catchUp: CatchUp | null
   readonly completion: Completion | null
@@ -42,7 +42,7 @@ export interface InjectorOptions {
   readonly timeoutMs: number
 }
 
-/** One context of a fault. */
+/** The context of one injection of a fault: the request that triggered it, and how to report it. */
 export interface FaultContext {
   readonly number: number
   readonly held: HeldRequest | null

@@ -79,7 +79,7 @@ const MAINTENANCE: Readonly<Record<string, readonly [FaultClass, string]>> = Obj
 /** The class `maintenance`, or the name of one of its faults, such as `new-address`. */
 export type MaintenanceKind = 'maintenance' | MaintenanceName
 
-/** No schedule has these unless they are named. */
+/** A schedule has these kinds only if the user names them. */
 export const MAINTENANCE_KINDS: readonly string[] = Object.keys(MAINTENANCE)
 
 export type FaultKind = keyof typeof KINDS | keyof typeof THIRD_KINDS | keyof typeof WORKER_KINDS
@@ -87,10 +87,9 @@ export type FaultKind = keyof typeof KINDS | keyof typeof THIRD_KINDS | keyof ty
 /** The kinds of fault that `productionFaults` has. */
 export const APPLICATION_KINDS: readonly string[] = Object.keys({ ...KINDS, ...THIRD_KINDS })
 
-/** Those that schedule 2 lacks. */
+/** The kinds that schedule 3 adds to schedule 2. */
 export const NEWER_KINDS: readonly string[] = Object.keys(THIRD_KINDS)
 
-/** The kinds of fault that `connectorFaults` has. */
 export const CONNECTOR_KINDS: readonly string[] = [
   ...Object.keys(WORKER_KINDS),
   'rebalance',

@@ -9,7 +9,7 @@ import { INPUT_FAULTS } from './definitions/input.ts'
 import { PROCESS_FAULTS } from './definitions/processes.ts'
 import { REQUEST_FAULTS } from './definitions/requests.ts'
 
-/** The faults that act on an application, its requests or its input, which plans do not have. */
+/** The faults that act on an application, its requests or its input. Cluster plans lack them. */
 export const APPLICATION_FAULTS: readonly ScenarioFaultDefinition[] = [
   ...PROCESS_FAULTS,
   ...REQUEST_FAULTS,
@@ -46,7 +46,7 @@ export function actsOnApp(fault: ScheduledFault): boolean {
   return definitionOf(fault).needs.some((each) => each === 'application' || each === 'processes')
 }
 
-/** Windows keeps such a fault in a schedule, so that a `Rerun` line selects the same faults everywhere. */
+/** Says why the platform cannot inject a fault. The fault stays scheduled, to keep `Rerun` numbers. */
 export function findPlatformLimitation(scenario: Scenario, fault: ScheduledFault): string | null {
   if (process.platform !== 'win32') return null
   return definitionOf(fault).findWindowsLimitation?.(fault, scenario) ?? null

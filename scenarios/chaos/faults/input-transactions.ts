@@ -22,7 +22,7 @@ export const COMMITTED: readonly InputTransaction[] = [
   { producer: 1, records: 3, end: 'commit' },
   { producer: 2, records: 6, end: 'commit' },
 ]
-/** It has as many aborted records as a baseline has inputs, so that no learned filter drops them all. */
+/** This mix aborts as many records as a baseline has inputs, so no learned filter drops them all. */
 export const MIXED: readonly InputTransaction[] = [
   { producer: 1, records: 0, end: 'abort' },
   { producer: 2, records: 24, end: 'abort' },
@@ -53,7 +53,6 @@ export interface TransactionOptions {
   readonly fetches: FetchControl
   readonly transactions: readonly InputTransaction[]
   readonly interleaved: boolean
-  /** The number of the fault. */
   readonly number: number
   readonly report: (text: string) => void
   readonly witness?: (records: number) => void

@@ -62,7 +62,7 @@ export async function killIfAhead(
       await clock.sleep(SINK_POLL_MS)
       continue
     }
-    // The write would otherwise arrive before the kill.
+    // Produce requests are held, because the write would otherwise arrive before the kill.
     const stalls = hasTopic && (state.stalls += 1) <= MAX_STALLS
     const resume = stalls ? traffic.stall('Produce') : undefined
     let record = await findStuck()

@@ -1,5 +1,4 @@
-// The runner's part in a maintenance fault: it follows the application between the steps, and records
-// the changes that the judge must know about.
+// Follows the application through a maintenance fault, and records the changes for the judge.
 import {
   fromPromise,
   listPartitions,

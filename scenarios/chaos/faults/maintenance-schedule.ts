@@ -1,4 +1,4 @@
-// The rehearsal of `--faults maintenance`. It follows from the definitions of the cluster's faults.
+// The schedule of `--faults maintenance`, which is derived from the cluster's fault definitions.
 import {
   FAULTS,
   isMaintenance,
@@ -8,11 +8,11 @@ import {
 import type { ScheduledFault } from '../scenario.ts'
 import { MAINTENANCE_KINDS } from './fault-kinds.ts'
 
-/** With one more for each upgrade, which is the longest fault and starts on an older release. */
+/** Each upgrade gets a further part, because it is the longest fault and needs an older release. */
 const SHARED_PARTS = 4
 const MAX_INDEX = 1000
 
-/** Undefined unless it is the name of a maintenance fault. */
+/** Returns undefined unless `name` is the name of a maintenance fault. */
 export function findMaintenance(name: unknown): FaultDefinition | undefined {
   const kind = kindOfName(name)
   return kind !== undefined && isMaintenance(kind) ? FAULTS[kind] : undefined

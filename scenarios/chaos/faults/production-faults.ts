@@ -129,7 +129,6 @@ export function listOmittedKinds(
   return [...byReason].map(([reason, kinds]) => `${kinds.join(', ')}, because ${reason}`)
 }
 
-/** The faults of these kinds, as a schedule. */
 export function selectFaults(
   steps: readonly OverlappingEntries[],
   kinds: ReadonlySet<string>,

@@ -1,4 +1,4 @@
-// Gives a client a reason to recover, and aims a second fault at each request with which it does.
+// Makes a client recover, and injects a second fault into each request of that recovery.
 import type { ObservedRequest, ObserverResult } from '../../../fixture/index.ts'
 import type { ErrorFault, RecoveryFault, RequestName } from '../scenario.ts'
 import { interpretOnce } from '../watch/observed-facts.ts'
@@ -48,12 +48,12 @@ interface Effect {
   remove(): void
 }
 
-/** One context of the fault. */
+/** The state of one injection of this fault. */
 export class InterruptedRecovery {
   readonly #options: InjectorOptions
   readonly #context: FaultContext
   readonly #hit = new Set<RequestName>()
-  /** The last member to join, and the one that had when a request was last hit. */
+  /** The last member to join, and the member that had joined when a request was last hit. */
   #joined = ''
   #interrupted = ''
   readonly #spared = new Set<RequestName>()

@@ -21,12 +21,11 @@ export const FETCHES = ['Fetch', 'ShareFetch'] as const
 
 /** A fault with its kind. It is left out if the scenario does not support it. */
 export type ScheduleEntry = readonly [FaultKind, ScheduledFault | false]
-/** Entries that overlap. */
 export type OverlappingEntries = readonly ScheduleEntry[]
 /** Steps that stay together when the schedule is shuffled. */
 export type Block = readonly OverlappingEntries[]
 
-/** What a scenario offers to aim at. */
+/** The properties of a scenario that determine which faults apply to it. */
 export interface ScenarioShape {
   readonly input: string | null
   readonly writes: boolean
@@ -67,7 +66,7 @@ export function shapeOf(scenario: Scenario, random: Random, outage: Duration): S
   return { input, writes, isCommand: commandOf(scenario) !== null, outage, random, atWork }
 }
 
-/** Clients take seconds to settle after a leader change, so these follow each other directly. */
+/** Clients take seconds to settle after a leader change, so the broker faults stay together. */
 export function brokerSteps(shape: ScenarioShape): readonly OverlappingEntries[] {
   const { input, writes, random, atWork } = shape
   const peers = pick(random, ['all', 'clients', 'brokers'] as const)

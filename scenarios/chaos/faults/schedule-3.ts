@@ -27,7 +27,7 @@ export interface Declarations {
   readonly skipped: ReadonlySet<string>
 }
 
-/** The parts take about equally long. The backlog is late, because it makes every later reading slower. */
+/** The parts take about equally long. The backlog comes late, because it slows every later reading. */
 export function thirdSchedule(
   shape: ScenarioShape,
   scenario: Scenario,

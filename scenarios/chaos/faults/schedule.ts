@@ -32,7 +32,7 @@ const MAX_TOPICS = 10
 
 /** How often an optional fault of a kind fires if it affects no record. */
 const ATTEMPTS = 3
-/** How often a list gives another record while a fault waits for a request. */
+/** How often a finite input writes another record while a fault waits for a request. */
 const NUDGE_MS = 1000
 
 export interface ScheduleOptions extends InjectorOptions {
@@ -230,7 +230,7 @@ export class FaultScheduler {
     const wait = (isOver: () => boolean): Promise<boolean> =>
       clock.until(uptimeMs + timeoutMs, isOver, NUDGE_MS / 4)
 
-    // A loss that `kill-if-ahead` causes in the meantime need not wait for this fault.
+    // If `kill-if-ahead` loses a record in the meantime, the run reports it without waiting further.
     const background = history.faults.filter(runsInBackground)
     const hasVictim = (): boolean =>
       kind !== undefined &&
@@ -306,7 +306,7 @@ export class FaultScheduler {
     return missed
   }
 
-  /** The share of a list can run out before the request occurs. */
+  /** Feeds single records, because a finite input can use up its share before the request occurs. */
   async #feedUntil<T>(trigger: Promise<T | null>): Promise<T | null> {
     const { clock, feed } = this.#options
 

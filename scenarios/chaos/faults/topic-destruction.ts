@@ -16,7 +16,7 @@ const NOTICE_MS = 5000
 const NO_EPOCHS =
   'The consumer sends no leader epochs (KIP-320), so it skips records if a truncated log grows past its position before it fetches again'
 
-/** The parts of a run, in real time or simulated, that a destruction concerns. */
+/** The components of a real-time or simulated run that are needed to destroy a topic's records. */
 export type WatchedRun = Pick<
   InjectorOptions,
   | 'scenario'
@@ -165,7 +165,7 @@ function lacksLeaderEpochs({ history }: WatchedRun, { topic }: InputLog): boolea
   return fetches.length > 0 && fetches.every(({ leaderEpoch = -1 }) => leaderEpoch < 0)
 }
 
-/** By partition. A new leader responds only when its high watermark is valid (KIP-207). */
+/** Returns the end offset of each partition. A new leader waits for a valid high watermark (KIP-207). */
 async function findEnds(
   admin: Pick<Admin, 'records'>,
   { topic, records }: InputLog,

@@ -15,10 +15,10 @@ import {
 
 const UNREPLICATED_MS = 300
 const ATTEMPTS = 3
-/** Applies if a follower's last fetch or a leader change has spoiled an attempt. */
+/** Replaces `ATTEMPTS` if a follower's last fetch or a leader change has spoiled an attempt. */
 const ATTEMPTS_AFTER_RACE = 8
 const MAX_BLOCKED_WAIT_MS = 10_000
-/** Allows for a busy machine, but is below the fixture's `replica.lag.time.max.ms`. */
+/** This limit allows for a busy machine, but is below the fixture's `replica.lag.time.max.ms`. */
 const PARKED_FETCH_LIMIT_MS = 2000
 /** Limits the waits for an append and for the followers to catch up. */
 const WRITE_LIMIT_MS = 5000

@@ -1,4 +1,4 @@
-// Counts the records that one context of a fault affects.
+// Counts the records that one injection of a fault affects.
 import type { FaultStep, Witness } from '../report.ts'
 import { isCustom, isInline } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
@@ -70,7 +70,7 @@ export class WitnessCounter {
     return { kind, records: this.#known ?? this.#inFlight + arrived }
   }
 
-  /** The end of a process affects only what it has then. Other faults also affect later input. */
+  /** A process exit affects only the records that the process holds. Other faults affect later input. */
   #isInstant(): boolean {
     const isAtWork = this.#held === null || WORK_APIS.has(this.#held.api)
     return definitionOf(this.#fault).endsProcess === true && isAtWork

@@ -1,4 +1,3 @@
-// The events of a history.
 import { fetchesOf, type JournalEntry } from '../../../failures/history/journal/index.ts'
 import type { RecordPosition } from '../report.ts'
 import type { Reading } from './reading.ts'
@@ -20,7 +19,7 @@ export interface EffectEntry {
   readonly kind: 'effect'
   readonly atMs: number
   readonly medium: 'statement' | 'file' | 'http' | 'response'
-  /** It is the same for the effects that one line has for different records. */
+  /** A key that is equal for the effects that one line of code has for different records. */
   readonly signature: string
   readonly site: string | undefined
   readonly description: string
@@ -39,7 +38,7 @@ export interface Shutdown {
 export interface ProcessEntry {
   readonly kind: 'process'
   readonly atMs: number
-  /** Such as "instance 1" or "worker 2". It stays the same across restarts. */
+  /** The process, such as "instance 1" or "worker 2". The name stays the same across restarts. */
   readonly name: string
   /** `stopping` and `killed` are signals, and `exited` follows them. */
   readonly change: 'started' | 'stopping' | 'killed' | 'exited'
@@ -58,7 +57,6 @@ export interface TimeoutEntry {
   readonly details: readonly string[]
 }
 
-/** The result of a scenario's own check. */
 export interface CheckEntry {
   readonly kind: 'check'
   readonly atMs: number
@@ -72,7 +70,7 @@ export interface ServerClockEntry {
   readonly kind: 'server-clock'
   readonly atMs: number
   readonly server: string
-  /** Usually a statement, in quotes. */
+  /** The operation that used the clock, which is usually a quoted statement. */
   readonly use: string
 }
 

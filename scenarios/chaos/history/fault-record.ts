@@ -21,7 +21,7 @@ export interface Fired {
   readonly broker: number | null
   /** Null if the runner cannot see the affected records, as with a custom fault. */
   readonly witness: Witness | null
-  /** Replaces the description of the fault, if only its firing shows what it affected. */
+  /** Replaces the description of the fault, if its target is known only once it has fired. */
   readonly description?: string
 }
 

@@ -58,7 +58,6 @@ export interface ExtraRecord {
   /** The input that it is a copy of; null if it has its own ID. */
   readonly original: RecordPosition | null
   readonly isAborted: boolean
-  /** The number of that fault. */
   readonly fault: number
 }
 

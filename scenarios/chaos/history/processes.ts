@@ -1,4 +1,3 @@
-// Derives the lifetimes of the application's processes from a history.
 import type { EvidenceEntry, Shutdown } from './evidence.ts'
 import { eventsOf, type History } from './history.ts'
 

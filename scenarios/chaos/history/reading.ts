@@ -1,4 +1,4 @@
-// What the groups had committed and the outputs had reached at one moment of a run.
+// A reading is a snapshot of the groups' committed offsets and of the outputs during a run.
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { RecordPosition } from '../report.ts'
 

@@ -13,7 +13,6 @@ import { NEXT_STATES, type RunState } from './run-state.ts'
 
 type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'atMs'> : never
 
-/** The history of a run while it is being written. */
 export class Recorder implements History {
   readonly events: EvidenceEntry[] = []
   readonly faults: readonly (NumberedFault & { outcome: FaultOutcome })[]

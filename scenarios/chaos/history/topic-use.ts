@@ -1,7 +1,6 @@
 import type { TopicEntry } from '../../../failures/history/journal/index.ts'
 import { eventsOf, type History } from './history.ts'
 
-/** What the application's requests show about the role of each topic. */
 export interface TopicRoles {
   readonly written: ReadonlySet<string>
   /** The application creates these and reads them back, as Kafka Streams does with its state. */

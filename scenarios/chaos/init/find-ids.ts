@@ -28,7 +28,7 @@ export function findIds(
   return best ?? { match: null, outputs: locate(new Set()) }
 }
 
-/** In order of preference. */
+/** The places that could hold an ID, in order of preference. */
 function placesIn(record: RecordContent | undefined): readonly RecordMatch[] {
   if (record === undefined) return []
   const headers = Object.keys(record.headers).map((name) => `header:${name}` as const)

@@ -5,7 +5,7 @@ import { describeMatch } from '../record-id.ts'
 import type { ClusterOptions, RecordMatch } from '../scenario.ts'
 import { createRedactor } from '../scenario-secrets.ts'
 
-/** Only a suggestion for the generated file, in which the user can change it. */
+/** Matches dead letter topics. It only produces a suggestion, which the user can edit. */
 const DEAD_LETTER = /(^|[^a-z])(dlt|dlq|dead.?letters?)($|[^a-z])/i
 
 export interface InitOptions {
@@ -44,7 +44,7 @@ export interface ObservedOutput {
   readonly match: RecordMatch | null
 }
 
-/** Knows the secrets that the application is given. */
+/** Returns a redactor for the secrets that the application is given. */
 export function redactorOf({ command, env = {}, cluster }: InitOptions): Redactor {
   return createRedactor({ app: { command, env }, cluster, faults: [], expect: [] })
 }

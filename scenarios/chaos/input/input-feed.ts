@@ -18,7 +18,7 @@ const CHUNK = 1000
 const MARKERS_PER_PARTITION = 3
 /** A list keeps at least this many records as markers, or else a quarter of them. */
 const RESERVED_RECORDS = 24
-/** As many as a baseline has, so that no filter that it has learned drops them all. */
+/** As many records as a baseline has inputs, so that no learned filter drops them all. */
 const ABORTED_RECORDS = 120
 const DUPLICATED_RECORDS = 3
 
@@ -150,7 +150,7 @@ export class InputFeed implements Source {
     return this.#enqueue(() => this.#write(this.#records.count ?? 0))
   }
 
-  /** For a baseline: writes generated records beyond the planned ones. */
+  /** Writes generated records beyond the planned ones. Only a baseline calls it. */
   extend(count: number): Promise<void> {
     return this.#enqueue(() => this.#write(count, MAX_RECORDS))
   }
@@ -216,7 +216,7 @@ export class InputFeed implements Source {
     })
   }
 
-  /** The steady feed leaves half of a share for the bursts with which a fault finds work. */
+  /** The steady feed leaves half of each step's share for the bursts that faults request. */
   #available(): number {
     const share = this.#unreserved() / this.#options.steps
     return Math.ceil(share * (this.#step - 0.5)) - this.items.length

@@ -42,7 +42,6 @@ export class InputLog {
     return Array.from({ length }, (_, at) => this.records.at(this.items.length + at))
   }
 
-  /** Writes the next inputs. */
   async append(count: number, producer?: InputProducer): Promise<readonly Item[]> {
     const items = await this.send(this.peek(count), producer)
     this.items.push(...items)

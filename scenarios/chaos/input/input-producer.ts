@@ -9,7 +9,7 @@ import type { RunClock } from '../run-clock.ts'
 import type { InputRecord } from './input-records.ts'
 import type { InputCluster } from './input-cluster.ts'
 
-/** Later versions add a partition only with its first record (KIP-890). */
+/** Later versions add a partition to a transaction only with its first record (KIP-890). */
 const CLASSIC_PROTOCOL = { limits: { max: 3 } }
 const COORDINATOR_MS = 60_000
 
@@ -65,7 +65,7 @@ export class InputProducer {
     this.#isInitialized = true
   }
 
-  /** Does what a producer does whose only Produce request has failed. */
+  /** Ends an empty transaction, as a producer does whose only Produce request has failed. */
   async #writeMarkers(committed: boolean): Promise<void> {
     const { cluster, clock, topic, partitions } = this.#options
     const { admin } = cluster

@@ -12,7 +12,7 @@ const PLACEHOLDER = /\{id(?::12|:number)?\}/
 /** The IDs differ in length, but the last group of a UUID has 12 digits. */
 const PADDED_ID = /\{id:12\}|(?<=[\da-f]{8}(?:-[\da-f]{4}){3}-)0*\{id\}(?![\da-f])/gi
 const UNDECODABLE_EVERY = 10
-/** The ID follows, so that a dead letter with only the original value can be recognized. */
+/** An invalid value. The ID is appended, so that a dead letter with this value can be recognized. */
 const UNDECODABLE = '\xff{"truncated":'
 
 /**

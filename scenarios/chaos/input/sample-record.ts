@@ -6,10 +6,10 @@ import { NUMERIC_ID } from './input-records.ts'
 import { keepNumbers } from './records-file.ts'
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
-/** Such as an ObjectId or a ULID. */
+/** Matches a long token, such as an ObjectId or a ULID. */
 const TOKEN = /^(?=.*[a-z])(?=.*\d)[\da-z]{16,}$/i
 const ID_NAME = /(?:^|[._-])(?:id|uuid|key)$|[a-z](?:Id|ID|Uuid|Key|Number|_number)$/
-/** Such as a part number. */
+/** Matches a short code, such as a part number. */
 const CODE = /^[a-z][\w-]*\d{3}[\w-]*$/i
 const EVENT_NAMES = ['event', 'message', 'idempotency', 'correlation', 'request']
 /** A shorter ID could equal an unrelated field, such as a quantity. */
@@ -71,8 +71,8 @@ export function looksLikeId({ place, text }: SampleField): boolean {
 }
 
 /**
- * A service may deduplicate by the ID of the event and store by that of its subject, so both vary.
- * Beside a message ID, though, an event may be a concert.
+ * Returns the event's ID and its subject's ID, because a service may deduplicate by one and store by
+ * the other. Beside a message ID, "event" may be a domain object, such as a concert.
  */
 function findOwnIds(fields: readonly SampleField[], topic: string): readonly SampleField[] {
   const subjects = topic.toLowerCase().match(/[a-z]{3,}?(?=s?(?![a-z]))/g) ?? []

@@ -5,7 +5,6 @@ import type { Item } from '../record-id.ts'
 export interface Source {
   /** The inputs that have been written or accepted, in that order. */
   readonly items: readonly Item[]
-  /** Whether there can be no further input. */
   readonly isExhausted: boolean
   /** The number of inputs that have been offered after the last one that was accepted. */
   readonly offered: number
@@ -17,15 +16,13 @@ export interface Source {
   readonly hasPendingCalls?: boolean
   /** Feeds inputs at a steady rate until `pause` is called. */
   run(): Promise<void>
-  /** Makes the next share of a list available. */
+  /** Makes the next step's share of a finite input available. */
   advance(): void
   /** Adds up to `count` inputs at once. A list gives only a part of its share. */
   burst(count: number): Promise<void>
-  /** Ends the steady feed. */
   pause(): void
-  /** Continues a steady feed that was paused. */
   resume(): void
-  /** Adds a round of markers: a few ordinary inputs for each partition, unless `count` is given. */
+  /** Adds markers: ordinary inputs whose outputs show progress. By default, each partition gets a few. */
   mark(count?: number): Promise<void>
   /** Feeds the rest of a list, or ends a workload. Generated records need nothing. */
   finish(): Promise<void>

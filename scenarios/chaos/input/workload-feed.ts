@@ -25,7 +25,6 @@ export interface WorkloadFeedOptions {
 /** Offers IDs to a service at a steady rate. The IDs that it accepts are the run's inputs. */
 export class WorkloadFeed implements Source {
   readonly items: Item[] = []
-  /** When each ID was accepted. */
   readonly acceptedMs = new Map<string, number>()
   readonly failures: FailedCall[] = []
   isExhausted = false
@@ -62,7 +61,6 @@ export class WorkloadFeed implements Source {
     return this.#workload.lastStatus
   }
 
-  /** Why the service last rejected an ID. */
   describeProblem(): readonly string[] {
     const { lastProblem } = this.#workload
     return lastProblem === null ? [] : [`the last failure was: ${lastProblem}`]
@@ -115,7 +113,6 @@ export class WorkloadFeed implements Source {
     return Promise.resolve()
   }
 
-  /** Waits until the service has accepted this many IDs. */
   async awaitAccepted(count: number, everyMs?: number): Promise<void> {
     for (let last = -1; this.items.length < count;) {
       last = this.items.length

@@ -45,7 +45,7 @@ export function findBrokerChange(
   const unsplit = hasConnected ? null : findUnsplitList(surroundings)
   if (unsplit !== null) return unsplit
 
-  // An address in the source or in a log is then only the default of a variable.
+  // An address in the source or in a log may be only the default of a variable.
   const isGiven = Object.values(commandOf(scenario)?.env ?? {}).some((each) => BROKERS.test(each))
   const isSettled =
     hasConnected || isGiven || BOOTSTRAP_VARIABLES.some((name) => isInSource(name, source))
@@ -73,7 +73,7 @@ export function findBrokerChange(
   return name === undefined || isSet ? null : setBrokerVariable(name)
 }
 
-/** kafkajs takes a list that was not split for one address, whose port is not a number. */
+/** kafkajs treats an unsplit list as one address, whose port is then not a number. */
 function findUnsplitList({ scenario, source, output }: Surroundings): CommandChange | null {
   const own = Object.entries(commandOf(scenario)?.env ?? {})
   const env = new Map([

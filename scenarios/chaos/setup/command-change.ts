@@ -6,7 +6,7 @@ import { NotSimulatedError } from '../../../src/base/not-simulated-error.ts'
 export type Flag = readonly [name: string, value?: string]
 
 export interface CommandChange {
-  /** A sentence for the user. */
+  /** The reason for the change, as a sentence for the user. */
   readonly reason?: string
   /** Each replaces the user's flag of that name, unless the flag may be repeated. */
   readonly add?: readonly Flag[]
@@ -24,7 +24,7 @@ export const GIVE_RECORDS: CommandChange = {
   add: [['--records', 'FILE']],
 }
 
-/** For a run that ended before the application had any input. */
+/** The change to suggest if a run ended before the application had any input. */
 export const MAY_NEED_RECORDS: CommandChange = {
   reason:
     'Each input is {"id":ID}. If the application needs more, also pass --records with a file that has one real record.',
@@ -44,7 +44,6 @@ export class SetupError extends ConfigError {
   }
 }
 
-/** The changes that an error or one of its causes asks for. */
 export function changesOf(error: unknown): readonly CommandChange[] {
   if (error instanceof SetupError) return error.changes
   if (error instanceof NotSimulatedError) return [REAL_TIME]

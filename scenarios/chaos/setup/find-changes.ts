@@ -83,7 +83,7 @@ export function findChanges(run: EndedRun): readonly CommandChange[] {
   }
 
   const hasConnected = eventsOf(history, 'client').length > 0
-  // The simulator has ended such a run, so an output or a request may only have been late.
+  // The simulator ends such a run early, so a missing output or request may only have been late.
   const isCutShort = asked.includes(REAL_TIME) || clues.strays.some(({ kind }) => kind !== 'broker')
   const broker = findBrokerChange(surroundings, hasConnected)
   // Without brokers, a service can still reject a request, but shows nothing about its topics.
@@ -131,7 +131,7 @@ function findFlowChanges(
   const isMismatch = run.thrown instanceof ConfigError
   if (kept !== null && (isMismatch || empty.length > 0)) return [kept]
 
-  // The application has accepted such input before.
+  // Rows with generated IDs show that the application accepted such input in an earlier run.
   const hadRun = earlier.some(({ keyBytes }) => isGeneratedId(String(keyBytes)))
   if (hadRun && empty.some(({ isSink }) => isSink)) return [RESET_STATE]
 

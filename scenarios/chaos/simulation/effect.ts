@@ -7,7 +7,7 @@ export interface Effect {
   /** One line, such as `Produce to "invoices"` or the text of a statement. */
   readonly summary: string
   readonly isWrite: boolean
-  /** A write to a log cannot change an output, so it counts as a read. Only a file's first is a point. */
+  /** A log write cannot change an output, so it counts as a read. Only the first per file is a point. */
   readonly isLog?: boolean
   readonly api?: ApiName
   readonly broker?: number
@@ -25,7 +25,7 @@ export interface FaultPoint extends Effect {
   readonly site?: string | undefined
 }
 
-/** Is the same for the effects that one line of code has for different records. */
+/** Returns a key that is equal for the effects that one line of code has for different records. */
 export function signatureOf({ kind, dependency = '', summary }: Effect): string {
   if (kind === 'request' || kind === 'response') return `${kind} ${summary}`
   return `${kind} ${dependency} ${summary.replaceAll(/'[^']*'|[\da-f-]*\d[\da-f-]*/g, '?')}`

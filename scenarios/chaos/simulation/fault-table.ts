@@ -44,7 +44,7 @@ const FATAL_ERRORS: Errors = {
   TxnOffsetCommit: 'GROUP_AUTHORIZATION_FAILED',
 }
 
-/** As in real time. */
+/** The same durations as in a real-time run. */
 const FATAL_MS = { produce: 1000, other: 300 }
 
 export interface FaultRow {
@@ -55,7 +55,7 @@ export interface FaultRow {
    * first effect of each signature, or once.
    */
   readonly at: 'every' | 'writes' | 'first' | 'once'
-  /** The fault of a real-time schedule that a diagnosis takes it for. */
+  /** The equivalent fault of a real-time schedule, which the diagnosis uses. */
   readonly like: ScheduledFault
   readonly inject: (context: SimFaultContext) => Injection
   /** The definition of a maintenance fault, for which the run prepares its cluster. */
@@ -118,14 +118,14 @@ function listMaintenanceRows(name: string): readonly (readonly [string, FaultRow
   })
 }
 
-/** Their names are known only at run time. */
+/** The names of these rows are known only at run time. */
 const MAINTENANCE_ROWS = Object.fromEntries(
   MAINTENANCE_KINDS.filter((name) => findMaintenanceLimitation(name) === null).flatMap(
     listMaintenanceRows,
   ),
 ) as Record<'maintenance', FaultRow>
 
-/** In the order in which a sweep tries them. A `Rerun` line has these names. */
+/** The faults, in the order in which a sweep tries them. A `Rerun` line contains these names. */
 export const FAULT_TABLE = {
   kill: row('app-kill', 'every', isAny, KILL, act.kill),
   'kill-in-flight': row('app-kill', 'every', isRemoteWrite, KILL, act.killInFlight),

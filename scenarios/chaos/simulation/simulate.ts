@@ -21,7 +21,7 @@ import { WorkerPool } from './search/worker-pool.ts'
 import type { SimulatedScenario, SimulationOptions } from './simulation-options.ts'
 import { hasServers, subjectOf, type Subject } from './subject.ts'
 
-/** A replay has its faults and its records in its value. */
+/** A replay takes its faults and records from its value, so these options apply only to a search. */
 const SEARCH_OPTIONS = [
   'runs',
   'budget',

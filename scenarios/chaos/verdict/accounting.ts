@@ -19,8 +19,8 @@ export function findUnaccounted(
 }
 
 /**
- * A consumer of a topic that only faults bring into use may be a retry, which has lost the record, or
- * a handler of dead letters. Returns the copy in such a topic for each ID.
+ * Returns, for each ID, the topic outside the baseline that has a copy of it. Such a topic may be a
+ * retry topic that lost the record, or a dead letter topic.
  */
 export function findParked(
   { contents }: History,

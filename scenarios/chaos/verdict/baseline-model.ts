@@ -8,7 +8,6 @@ import type { Final, ComparedOutput, OutputModel, OutputTarget } from './target.
 /** The longest cycle of IDs in which a filter or a route is recognized, such as `id % 10`. */
 const MAX_CYCLE = 40
 
-/** The inputs and outputs of one run without faults. */
 export interface BaselineObservation {
   readonly target: OutputTarget
   readonly inputs: readonly Item[]
@@ -358,7 +357,7 @@ function differingFields(
   return [...names].filter((field) => valuesOf(a, field) !== valuesOf(b, field))
 }
 
-/** The fields that tell apart the outputs of one input in one topic. */
+/** The fields that distinguish the outputs of one input in one topic. */
 function tellingFields(sample: Sample): readonly string[] {
   if (sample.outputs.length < 2) return []
   return [...Map.groupBy(flatten(sample), ({ topic }) => topic).values()].flatMap((siblings) =>

@@ -1,4 +1,3 @@
-// Compares the records of a reading with each target.
 import { wasReadUncommitted } from '../history/evidence.ts'
 import type { Contents, History } from '../history/history.ts'
 import type { Reading } from '../history/reading.ts'

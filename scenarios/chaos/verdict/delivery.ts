@@ -18,17 +18,17 @@ export interface Delivered {
 
 /** An input that lacks outputs. */
 export interface Missing extends Delivered {
-  /** The places of those outputs. */
+  /** The topics and sinks that lack those outputs. */
   readonly missing: readonly string[]
   /** The input of the run, if `input` is its copy in the topic between two connectors. */
   readonly origin?: Item
 }
 
-/** The way from one input partition to one topic or sink. The numbers are input offsets, or -1. */
+/** The path from one input partition to one topic or sink. The numbers are input offsets, or -1. */
 export interface DeliveryRoute {
   readonly partition: number
   readonly place: string
-  /** The last input that should take it, the last that did, and the last that went elsewhere. */
+  /** The last input that should take the route, the last that did, and the last that went elsewhere. */
   readonly expected: number
   readonly reached: number
   readonly detoured: number
@@ -55,7 +55,7 @@ export interface Delivery {
   })[]
   /** Output records whose ID is missing, or is not in the input. */
   readonly unexpected: readonly Item[]
-  /** Those that also belong to no ID that was rejected, or was in an earlier run. */
+  /** The unexpected records that also match no rejected ID, and no ID of an earlier run. */
   readonly unmatched: readonly Item[]
   /** Records of aborted transactions that have an output. */
   readonly aborted: readonly Delivered[]
@@ -77,7 +77,7 @@ interface Result {
   readonly record: Delivered
   readonly places: readonly string[]
   readonly missing: readonly string[]
-  /** What it has in place of the missing outputs. */
+  /** The kind of output that the input has instead of the missing ones, or null. */
   readonly detour: 'dead-letter' | 'unpredicted' | null
   readonly unpredictedTopic: string | null
   readonly hasSurplus: boolean

@@ -1,4 +1,3 @@
-// Builds the violations of a report.
 import {
   definiteViolation,
   describePosition,

@@ -11,26 +11,26 @@ import { definiteViolation, type Delivery, type Missing } from './delivery.ts'
 import { refineDeliveries } from './pipeline-deliveries.ts'
 import { canRestart, hasEndlessInput, isOpaque, type Rules } from './rules.ts'
 
-/** A route that none of this many inputs takes is no longer in use. A baseline has as many. */
+/** A route is unused if none of this many inputs takes it. A baseline has as many inputs. */
 const FULL_ROUND = 120
 
 /** An output that has not arrived. */
 export interface Gap {
   readonly record: Missing
   readonly route: TargetRoute
-  /** Whether nothing will deliver its input again. */
+  /** Whether the input is committed, so that Kafka will not deliver it again. */
   readonly isReleased: boolean
-  /** Whether a later input has arrived in its place. */
+  /** Whether the output of a later input has arrived on the same route. */
   readonly isOvertaken: boolean
 }
 
-/** Requires a history with at least one reading. */
+/** The losses and wrong values that a history proves. The history must have at least one reading. */
 export class HistoryFindings {
   readonly last: Reading
   /** The first reading after the faults, and the first after the processes of that time have ended. */
   readonly afterFaults: Reading | undefined
   readonly afterRestart: Reading | undefined
-  /** The inputs that must have their outputs. Endless input has later ones. */
+  /** The inputs that must have their outputs. With endless input, later inputs are exempt. */
   readonly required: readonly Item[]
   /** Here, `lost` has every missing output, although it may still arrive. */
   readonly deliveries: readonly Delivery[]
@@ -130,10 +130,10 @@ export class HistoryFindings {
   }
 
   /**
-   * A record can be in three places. The commits show that it is not in a topic, the end of the
-   * processes that it is not in memory, and the markers that it is not in a durable queue. One batch
-   * from such a queue can arrive in any order, so it takes two rounds of markers. A restart
-   * begins a new batch, so both must follow the last one.
+   * A missing record can still be in a topic, in memory or in a durable queue. A commit rules out the
+   * first, a process exit the second, and markers the third. One batch from a queue can arrive in any
+   * order, so the proof takes two rounds of markers. A restart begins a new batch, so both rounds
+   * must follow the last restart.
    */
   #isLost({ record, route, isReleased }: Gap): boolean {
     if (!isReleased) return false
@@ -155,7 +155,7 @@ export class HistoryFindings {
     return second !== undefined && this.#hasArrived(route, second, this.last)
   }
 
-  /** A marker would change an aggregate, so its evidence is the commits and a graceful stop. */
+  /** A marker would change an aggregate, so the commits and a graceful stop prove its final values. */
   #areValuesFinal(): boolean {
     const { inputs, isExhausted } = this.#history.contents
     if (!isExhausted) return false
@@ -167,7 +167,7 @@ export class HistoryFindings {
     return consumed !== undefined && this.#readingsAfterExit(consumed).length > 0
   }
 
-  /** Where the runner cannot choose the partition of a marker, that of any partition counts. */
+  /** If the runner cannot choose the partition of a marker, a marker in any partition counts. */
   #hasArrived(route: TargetRoute, since: Reading, { reached }: Reading): boolean {
     const takesAny = this.#rules.input === 'finite' || this.#isUnused(route, since)
     const candidates = takesAny ? this.#siblingsOf(route) : [route]

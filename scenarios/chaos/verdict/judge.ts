@@ -46,7 +46,7 @@ export interface RunJudgement {
   readonly longestDelayMs?: number | undefined
 }
 
-/** The results of the comparisons. Without a violation or a inconclusiveReason, they are proven to hold. */
+/** The results of the comparisons. They hold if there is no violation and no `inconclusiveReason`. */
 interface Comparisons {
   readonly violations: readonly Violation[]
   readonly inconclusiveReason: string | null
@@ -209,7 +209,7 @@ function judgeEvent(
   }
 }
 
-/** An expired timer shows a stall at most. */
+/** A timeout can prove a stall, but never a loss. */
 function judgeTimeout(
   timeout: TimeoutEntry,
   history: History,

@@ -1,6 +1,5 @@
 import type { NegativeControlReport } from '../report.ts'
 
-/** Judges a negative control by the names of what failed in its run. */
 export function judgeFailures(
   mustFail: readonly string[],
   failed: readonly string[],

@@ -1,5 +1,5 @@
-// What a failed request has left behind. If the baseline shows that an input reaches several outputs,
-// then an ID that reaches one must reach the others, whatever its caller was told.
+// Finds the failed requests that wrote only some outputs. If the baseline shows that an input
+// reaches several outputs, an ID that reaches one must reach all, whatever its caller was told.
 import { isPartialWrite, type Contents, type PartialWrite } from '../history/history.ts'
 import { externalItem } from '../record-id.ts'
 import type { Delivered } from './delivery.ts'

@@ -28,7 +28,6 @@ export interface RecordHistory extends RecordRequests {
   readonly effects: readonly EffectEntry[]
 }
 
-/** An index of a run's evidence for one target. */
 export class EvidenceIndex {
   readonly #evidence: readonly EvidenceEntry[]
   readonly #copies = new Map<string, Copy[]>()

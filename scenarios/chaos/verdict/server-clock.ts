@@ -3,7 +3,6 @@
 import { eventsOf, type History } from '../history/history.ts'
 import type { StallReport, Violation } from '../report.ts'
 
-/** The part of a judgement that this rule reads. */
 interface Judged {
   readonly conclusion:
     | { readonly verdict: 'pass' }

@@ -46,7 +46,7 @@ export function findStage(kind: ViolationKind, delivery: Delivery, run: Run): Pi
   return route.stageBetween(from, route.required[broken])
 }
 
-/** The way from the input to one place. */
+/** The path from the input to one output topic or sink. */
 class Route {
   /** The intermediate topics, and in their order those that no delivered record has bypassed. */
   readonly topics: readonly string[]
@@ -79,7 +79,7 @@ class Route {
     )
   }
 
-  /** In order of time. */
+  /** Returns the stored copies of a record, in order of time. */
   copiesOf(id: string, only?: string): readonly Copy[] {
     return this.#index
       .copiesOf(id)

@@ -42,7 +42,7 @@ export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'sta
   return { name: `${guarantee} delivery to ${place}`, passed, isSink: target.isSink, counts }
 }
 
-/** Adds up the parts of a schedule. There is no result unless each part has all of its own. */
+/** Adds up the tallies of a schedule's parts. Returns none if any part lacks a tally. */
 export function addTallies([
   first = [],
   ...others

@@ -54,7 +54,6 @@ export interface Tracker {
 
 export interface TargetOptions {
   readonly tracker?: Tracker | undefined
-  /** The name of the sink, if the expectation has one. */
   readonly sinkName?: string
   readonly model?: OutputModel | null
   /** Whether this is a baseline run, in which every topic may have outputs. */
@@ -87,7 +86,7 @@ export class OutputTarget {
     this.#options = options
   }
 
-  /** For messages. */
+  /** A label for messages. */
   get name(): string {
     if (this.isSink) return this.place
     if (this.place !== '*')
@@ -122,7 +121,6 @@ export class OutputTarget {
     return (this.model ?? this.#options.tracker)?.topics.includes(topic) ?? false
   }
 
-  /** The outputs that an input must have. */
   expected(id: string): readonly ComparedOutput[] {
     const places = this.#options.tracker?.placesOf(id, this.place) ?? [this.place]
     return this.model?.expected(id) ?? places.map((topic) => ({ topic, fields: new Map() }))
@@ -163,7 +161,6 @@ export class OutputTarget {
     return id === null ? found : [this.#options.assigned?.get(id) ?? id]
   }
 
-  /** The outputs of each ID. */
   groupOutputs(outputs: readonly Item[]): ReadonlyMap<string, readonly Item[]> {
     const pairs = outputs.flatMap((item) => this.outputIds(item).map((id) => ({ id, item })))
     const groups = [...Map.groupBy(pairs, ({ id }) => id)]
@@ -183,7 +180,7 @@ export class OutputTarget {
     return this.#options.aliases?.get(id) ?? id
   }
 
-  /** For messages: where the ID of an output record is expected. */
+  /** Describes where the ID of an output record is expected. */
   describeOutputId(): string {
     return this.#searches() ? 'ID' : describeMatch(this.#outputMatch())
   }

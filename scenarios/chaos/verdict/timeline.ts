@@ -8,7 +8,7 @@ const MAX_LINES = 24
 
 export type Timeline = Pick<Violation, 'timeline' | 'suspects'>
 
-/** One firing of a fault. A fault such as `kill-if-ahead` fires several times, far apart. */
+/** One injection of a fault. A fault such as `kill-if-ahead` fires several times, far apart. */
 interface Episode {
   readonly fault: number
   readonly name: string
@@ -82,7 +82,7 @@ export class FaultHistory {
     }
   }
 
-  /** A send to a former leader goes back to the election that the client had not yet noticed. */
+  /** If a send went to a former leader, the timeline starts at the election that the client missed. */
   #findStartMs(own: readonly EvidenceEntry[], firstMs: number): number {
     const send = own.find((each) => each.kind === 'produce')
     if (send?.error !== 'NOT_LEADER_OR_FOLLOWER') return firstMs

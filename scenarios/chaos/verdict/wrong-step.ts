@@ -58,7 +58,7 @@ export function findWrongStep(
       ),
     }))
   const explained = candidates.filter(({ signs }) => signs.length > 0)
-  // A correct client also fetches aborted records, so any other sign says more.
+  // A correct client also fetches aborted records, so any other sign is stronger evidence.
   const likely = explained.find(({ signs }) =>
     signs.some(({ cause }) => cause !== 'aborted-not-filtered'),
   )
@@ -159,14 +159,14 @@ function compareAfterEach(
     return least === most ? 'right' : 'undecided'
   })
 
-  // The values on the way can depend on how partitions interleave, or follow their commits.
+  // Intermediate values can depend on how partitions interleave, or can lag behind their commits.
   const isReliable = states
     .slice(0, Math.max(1, states.lastIndexOf('right')))
     .every((each) => each === 'right' || each === 'undecided')
   return isReliable ? states : []
 }
 
-/** Starts with the most specific signs. */
+/** Returns the events that can explain a wrong aggregate, the most specific first. */
 function signsOf(
   period: Period,
   history: History,

@@ -192,7 +192,7 @@ export class BaselineWatch {
   }
 }
 
-/** Changes with progress, but not with a heartbeat or with an aggregate that is written again. */
+/** Returns a text that changes with progress, but not with a heartbeat or a rewritten aggregate. */
 function describeOutputs(observation: BaselineObservation): string {
   const { target, inputs, outputs } = observation
   if (isAggregate(observation)) {

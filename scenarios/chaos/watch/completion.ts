@@ -50,7 +50,7 @@ export interface CompletionOptions {
   readonly log: (text: string, step: ScenarioStep) => void
 }
 
-/** A public method's boolean result says whether the run should continue. */
+/** Each public method resolves with whether the run should continue. */
 export class Completion {
   readonly #options: CompletionOptions
   #isStopped = false
@@ -63,7 +63,7 @@ export class Completion {
     this.#options = options
   }
 
-  /** Between two faults. With `mayRestart`, it also finds out whether an overtaken record is lost. */
+  /** Runs between two faults. With `mayRestart`, it also tests whether an overtaken record is lost. */
   async check(mayRestart: boolean): Promise<boolean> {
     const { rules, patienceMs } = this.#options
     const first = await this.#read()
@@ -77,7 +77,7 @@ export class Completion {
     return end === 'expired' ? this.#proveLoss() : end === 'done'
   }
 
-  /** After the last fault. Unless `keepsMarkers`, it also feeds the rest of the input. */
+  /** Runs after the last fault. Unless `keepsMarkers`, it also feeds the rest of the input. */
   async drain(keepsMarkers: boolean): Promise<boolean> {
     const { source, rules, clock, patienceMs, timeoutMs } = this.#options
     if (!hasEndlessInput(rules)) {
@@ -101,7 +101,7 @@ export class Completion {
     return true
   }
 
-  /** Makes the application show what it still holds, and that it resumes at the right offsets. */
+  /** Restarts the application, to flush what it holds and to test that it resumes at the right offsets. */
   async confirm(): Promise<boolean> {
     const { rules } = this.#options
     if (!(await this.#awaitIdle()) || rules.targets.length === 0) return false

@@ -3,7 +3,7 @@ import type { RecordPosition } from '../report.ts'
 
 interface Commit {
   readonly offset: number
-  /** The offset before it, which is all that the application knows until `outcome` is delivered. */
+  /** The previous offset, which is all that the application knows until `outcome` is delivered. */
   readonly previous: number
   readonly outcome: RequestOutcome
   /** The records that a share group has acknowledged. `offset` is then their number. */

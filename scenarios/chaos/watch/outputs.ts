@@ -19,9 +19,8 @@ export interface OutputsOptions {
 
 export class Outputs {
   readonly targets: OutputTarget[] = []
-  /** By the name of the variable that has their address. */
+  /** The proxies, by the name of the variable that has their address. */
   readonly proxies = new Map<string, DependencyProxy>()
-  /** The HTTP sink, if there is one. */
   endpoint: OpenSink['http'] = null
   readonly #options: OutputsOptions
   readonly #sinks = new Map<OutputTarget, OpenSink>()

@@ -62,7 +62,7 @@ export class ApplicationProgress {
     this.#outputs = outputs
   }
 
-  /** Takes in the new requests. */
+  /** Processes the requests that have arrived since the last call. */
   update(): void {
     for (const entry of this.#traffic.evidence.slice(this.#next)) {
       if (entry.kind === 'fetch') this.#noteFetch({ ...entry, offset: entry.to })
@@ -89,7 +89,7 @@ export class ApplicationProgress {
     })
   }
 
-  /** Also reads the sinks. */
+  /** Like `update`, but also reads the sinks. */
   async refresh(): Promise<void> {
     this.update()
     for (const target of this.#outputs.targets.filter(({ isSink }) => isSink)) {
@@ -154,7 +154,7 @@ export class ApplicationProgress {
     return this.#isStored(item) === true || (item.partition >= 0 && this.isReleased(item))
   }
 
-  /** Also true for an input that has no output to wait for, once the application has received it. */
+  /** Like `isProcessed`, but also true for a received input that has no output to wait for. */
   isDone(item: Item): boolean {
     if (this.isProcessed(item)) return true
     if (this.#isStored(item) === false) return false
@@ -218,7 +218,7 @@ export class ApplicationProgress {
     return needs
   }
 
-  /** Its ID in each target. */
+  /** Returns the input's ID in each target. */
   #idsOf(item: Item): readonly (string | null)[] {
     const ids = this.#ids.get(item) ?? this.#outputs.targets.map((target) => target.inputId(item))
     this.#ids.set(item, ids)

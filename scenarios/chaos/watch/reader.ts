@@ -1,4 +1,4 @@
-// Takes the readings of a run.
+// Reads the groups, the outputs and the input of a run, and adds each snapshot to its history.
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { RecordContent } from '../../../failures/history/journal/index.ts'

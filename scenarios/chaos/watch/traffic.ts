@@ -69,12 +69,11 @@ type Decision = 'drop' | undefined
 
 /** Watches the application's requests and the cluster's events, for evidence and for triggers. */
 export class Traffic {
-  /** The events of the run's history. */
   readonly evidence: EvidenceEntry[]
   /** The topics that the application has produced to, and fetched from. */
   readonly written = new Set<string>()
   readonly fetched = new Set<string>()
-  /** The topics in its Metadata requests. */
+  /** The topics in the application's Metadata requests. */
   readonly requested = new Set<string>()
   /** Infinity until the first Fetch request, and if requests are not watched. */
   lastFetchMs = Infinity
@@ -144,7 +143,7 @@ export class Traffic {
     }
   }
 
-  /** Holds all of these requests. The result lets `new` ones pass again, or releases `all` of them. */
+  /** Holds every request of this API. The returned function passes `new` ones, or releases `all`. */
   stall(api: RequestName): (which: 'new' | 'all') => void {
     const stalled: Triggered[] = []
     const arm = (): void => {
@@ -168,7 +167,6 @@ export class Traffic {
     for (const held of [...this.#held]) held.drop()
   }
 
-  /** Whether the application has sent any of these requests. */
   hasSeen(apis: readonly RequestName[]): boolean {
     return apis.some((api) => this.#seen.has(api))
   }

@@ -9,7 +9,7 @@ export const EVIDENCE_APIS = [
   'ShareAcknowledge',
 ] as const
 
-/** With those that show the use of a topic, and those that a stalled client may be repeating. */
+/** Adds the requests that show the use of a topic, and those that a stalled client may repeat. */
 export const WATCHED_APIS = [
   ...EVIDENCE_APIS,
   'CreateTopics',

@@ -18,7 +18,7 @@ export interface SystemPlan {
   readonly fields: readonly string[]
   /** Whether the input ends, so that no further records fill a sink's last batch. */
   readonly isFinite: boolean
-  /** Whether the Java original runs. */
+  /** Whether Java workers run the connector, instead of the bundled implementation. */
   readonly isJava: boolean
   /** The runner's own login for a SQL source. */
   readonly database?: string
@@ -42,7 +42,7 @@ export interface ExternalSystem {
 
 /** The part of an external system that the runs use instead of the user's data. */
 export interface Scratch {
-  /** The settings that confine the connector to it. */
+  /** The settings that confine the connector to the scratch area. */
   readonly changes: Changes
   /** Continues "Each run creates and then removes". Null if it exists only in the runner. */
   readonly description: string | null
@@ -67,7 +67,7 @@ export interface FollowerSearch {
   find(): Promise<readonly string[]>
 }
 
-/** A search that fails needs the same consent as one that finds a follower. */
+/** Reports a failed search as a follower, so that it needs the same consent from the user. */
 export function unknownFollowers(reason: unknown): readonly string[] {
   return [`followers that the runner cannot list (${messageOf(reason)})`]
 }

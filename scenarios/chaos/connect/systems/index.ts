@@ -9,7 +9,7 @@ const storage = () => import('./storage-systems.ts')
 const snowflake = async () => (await import('./snowflake-system.ts')).snowflakeSink
 const mongodb = () => import('./mongodb-systems.ts')
 
-/** By class. An alias that fits two classes means the first. */
+/** The systems by connector class. An alias that fits two classes means the first. */
 const SYSTEMS: Readonly<Record<string, () => Promise<Describe>>> = {
   'org.apache.kafka.connect.file.FileStreamSourceConnector': async () => (await local()).fileSource,
   'org.apache.kafka.connect.file.FileStreamSinkConnector': async () => (await local()).fileSink,

@@ -11,7 +11,7 @@ import { capped, isTrue, transformsOf, without, type Settings } from './settings
 
 const REQUEST_TIMEOUT_MS = 60_000
 const PAGE_SIZE = 5000
-/** These name existing indices, or make the connector create an index template. */
+/** These settings name existing indices, or make the connector create an index template. */
 const TARGET_SETTINGS =
   /^(?:data\.streams?\..*|topic\.to\.\w+\.resource\.mapping|external\.resource\.usage|existing\.resource\.type|topic\.index\.map)$/
 

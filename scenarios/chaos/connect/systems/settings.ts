@@ -1,4 +1,3 @@
-// Reads and changes the settings of a connector.
 import { withPrefix } from '../../../../src/base/with-prefix.ts'
 import { splitList } from '../../../../src/base/split-list.ts'
 
@@ -19,7 +18,6 @@ export function capped(settings: Settings, limits: Readonly<Record<string, numbe
   )
 }
 
-/** Removes the settings whose names match. */
 export function without(settings: Settings, pattern: RegExp): Changes {
   const names = Object.keys(settings).filter((name) => pattern.test(name))
   return Object.fromEntries(names.map((name) => [name, null]))

@@ -17,7 +17,7 @@ export function snowflakeSink({ settings, scratch, topic, isFinite }: SystemPlan
   const schema = scratch.toUpperCase()
   const isVersion4 = /Streaming/.test(settings['connector.class'] ?? '')
   return {
-    // The original has a minimum for the flush time.
+    // Snowflake's Java sink has a minimum flush time, so only the record count is lowered.
     changes: capped(settings, { 'buffer.count.records': isFinite ? 1 : BUFFER_RECORDS }),
     address: 'snowflake.url.name',
     isExactlyOnce: true,

@@ -39,7 +39,7 @@ const REPLICA_ACCOUNTS = `
 export interface MysqlState {
   /** System and status variables, by their names in lower case. */
   readonly variables: Readonly<Record<string, string>>
-  /** Without PROCESS, only those of the login's own account. */
+  /** The server's threads. Without the PROCESS privilege, MySQL lists only the login's own. */
   readonly threads: readonly { readonly client: string; readonly command: string }[]
   readonly seesAllThreads: boolean
   readonly replicaAccounts: readonly string[]

@@ -159,7 +159,7 @@ export function debeziumMysql(plan: SystemPlan): ExternalSystem {
         ...confineDebezium(settings),
         'table.include.list': `.*\\.${scratch}_1`,
         'include.schema.changes': 'false',
-        // The original would add the scratch table to a history that is stored outside Kafka.
+        // Debezium's Java connector would add the scratch table to a schema history outside Kafka.
         ...(plan.isJava && {
           ...without(settings, /^schema\.history\.internal(?:$|\.(?:file|redis|s3|jdbc)\.)/),
           'schema.history.internal.kafka.bootstrap.servers': '{bootstrap}',

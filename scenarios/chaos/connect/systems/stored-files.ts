@@ -49,7 +49,6 @@ export class StoredFiles {
   }
 }
 
-/** Returns each record as text. */
 async function readRecords(
   path: string,
   bytes: Buffer,

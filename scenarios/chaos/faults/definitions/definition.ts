@@ -1,4 +1,4 @@
-// The form in which a fault of scenario files is defined. Validation, reports and injection read it.
+// The definition of a fault in scenario files. Validation, reports and injection all read it.
 import type * as v from 'valibot'
 import type { FixtureFaultCluster, ReleaseName } from '../../../../fixture/internal.ts'
 import type { Witness } from '../../report.ts'
@@ -28,9 +28,9 @@ export interface ScenarioFaultDefinition<Fault extends ScheduledFault = Schedule
   readonly name: string
   /** The fields that select this definition among those with the same name. */
   readonly when?: Readonly<Record<string, string | boolean>>
-  /** Replaces its name in `--faults`. */
+  /** The name to use in `--faults` instead of `name`. */
   readonly alias?: string
-  /** The sentence for the reference. */
+  /** The fault's description in the reference manual. */
   readonly effect: string
   /** The kinds of `kafkette chaos --faults` that inject it. Its name is an alias for them. */
   readonly kinds?: readonly string[]

@@ -14,7 +14,7 @@ const NOT_UNREPLICATED = {
 }
 export const NO_EVICTION = { evict: v.optional(v.never('"evict" requires target "app"')) }
 
-/** Our own workers are stopped and paused by a message. */
+/** Applies a limitation to Java workers only, because ours are stopped and paused by a message. */
 const forJavaWorkers =
   (limitation: string) =>
   (_: unknown, scenario: Scenario): string | null =>

@@ -12,7 +12,7 @@ const SQL_NESTED_WRITE = /\b(?:insert|delete|merge|into|(?<!\b(?:for|key)\s+)upd
 
 export interface OutsideRequest {
   readonly kind: 'statement' | 'http'
-  /** One short line. */
+  /** A description in one short line. */
   readonly summary: string
   /** The parameters or the body. */
   readonly data: string

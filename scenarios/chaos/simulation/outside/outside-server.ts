@@ -30,7 +30,7 @@ const MAX_POLL_MS = 100
 const GREETING = { virtualMs: 10, realMs: 2000 } as const
 /** If the server cannot be asked, a request counts as blocked after this much real time. */
 const GRACE_MS = { lockingStatement: 25, other: 1000 } as const
-/** It may only be slow, so it gets more real time before a timeout of the service can expire. */
+/** The request may only be slow, so it gets more real time before the service can time out. */
 const EXTENSIONS = [
   { virtualMs: 50, realMs: 100 },
   { virtualMs: 500, realMs: 400 },
@@ -176,7 +176,7 @@ export class OutsideServer {
 
     if (this.#protocol !== null) return this.#useProtocol(link, this.#protocol)
 
-    // With two timers in sequence, a process that was paused also has time to write first.
+    // The wait is split over two timers, so that a process that was paused has time to write first.
     link.clock.after(GREETING.virtualMs / 2, 'outside.wait', () => {
       this.#after(link, GREETING.virtualMs / 2, () => this.#awaitGreeting(link))
     })

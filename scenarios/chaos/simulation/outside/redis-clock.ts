@@ -44,7 +44,7 @@ export class RedisClock {
   readonly session = new ServerSession()
   readonly #options: RedisClockOptions
   readonly #channel = `kafkette-${randomUUID()}`
-  /** By digest. Null if the service has been asked for the source. */
+  /** The scripts by digest. An entry is null if the service has been asked for the source. */
   readonly #scripts = new Map<string, string | null>()
   /** The keys that the service has named, by database and name. */
   readonly #keys = new Map<string, Expiry | null>()
@@ -144,7 +144,7 @@ export class RedisClock {
     this.session.destroy()
   }
 
-  /** It needs Redis 7, and the permission to run scripts and to subscribe. */
+  /** The connection needs Redis 7, and the permission to run scripts and to subscribe. */
   async #open(login: Buffer | null): Promise<void> {
     await this.session.open(this.#options)
     this.session.decodeWith(new RedisResponses())

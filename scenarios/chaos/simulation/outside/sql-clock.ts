@@ -3,7 +3,7 @@ import { stripLiterals } from './messages.ts'
 
 const CLOCK =
   /'now'|\b(?:now|sysdate|curtime|(?:unix|clock|statement|transaction)_timestamp)\s*\(\d?\)|\b(?:(?:current_|utc_|local)time(?:stamp)?)\b(?:\(\d?\))?/g
-/** Each part starts with its keyword. */
+/** Splits a statement into clauses, each of which starts with its keyword. */
 const CLAUSE = /;|(?=\b(?:select|from|where|having|when|then|else|set|values|returning|order)\b)/
 const CONDITION = /^(?:where|having|when)\b.*@now/s
 /** A comparison, or a deadline or an age that the service may compare with its own clock. */

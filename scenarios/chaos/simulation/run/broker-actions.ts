@@ -16,7 +16,7 @@ import {
   type Injection,
 } from './fault-actions.ts'
 
-/** Is filled in without a promise, whose turn would change the order of events in a trace. */
+/** A fault's result. It is not a promise, because an extra microtask would reorder the trace. */
 interface Applied {
   effect: Effect | null
   isOver: boolean
@@ -111,7 +111,7 @@ function isolate(context: SimFaultContext, broker: number): () => void {
   const { effect } = apply(context, broker, { kind: 'cut', params: { peers: 'nodes' } })
 
   return () => {
-    // The trace hashes of released `Rerun` lines have the links heal in the network's own order.
+    // Links heal in the network's own order, on which the trace hashes of `Rerun` lines depend.
     context.kafka.cluster.world.network.healAll()
     launch(effect?.undo?.())
   }

@@ -1,4 +1,4 @@
-// The brokers' side of the service's requests: it records the evidence, and applies errors.
+// Intercepts the service's requests at the brokers, to record evidence and to inject errors.
 import type { RequestFact } from '../../../../failures/history/index.ts'
 import { ERROR_CODES, type RequestExchange } from '../../../../broker/index.ts'
 import type { ObservedRequest, ObservedResponse, RecordedEvent } from '../../../../fixture/index.ts'
@@ -106,7 +106,7 @@ export class BrokerTap {
     )
   }
 
-  /** Empty polls would be most of the work of a long run. New records still end the wait at once. */
+  /** Detects repeated empty polls, which would dominate a long run. New records still end the wait. */
   #isIdlePoll(clientPort: number, facts: readonly RequestFact[]): boolean {
     const offsets = facts.flatMap((fact) => (fact.kind === 'fetching' ? fact.offset : [])).join()
     const last = this.#polls.get(clientPort)

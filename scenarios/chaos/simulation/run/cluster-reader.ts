@@ -12,7 +12,7 @@ const READ_BYTES = 1024 * 1024
 
 type Replica = NonNullable<ReturnType<NodeView['partition']>>
 
-/** What has been read from a leader. Its successor may have lost records, and is read again. */
+/** The records read from one leader. A new leader may have lost records, so it is read again. */
 interface ReadPrefix {
   readonly leaderEpoch: number
   readonly items: Item[]
@@ -27,7 +27,7 @@ export class ClusterReader {
     this.#cluster = cluster
   }
 
-  /** By partition. An entry is null while that partition has no leader. */
+  /** Returns the leader of each partition, or null for a partition that has none. */
   leadersOf(topic: string): readonly (Replica | null)[] {
     const states = activeController(this.#cluster)?.image.topicsByName.get(topic)?.partitions
 

@@ -35,7 +35,7 @@ export interface Surroundings {
 export interface ProcessLaunch {
   readonly pid: number
   readonly env: Record<string, string>
-  /** `how` is such as "exited with code 1". */
+  /** `how` is a phrase such as "exited with code 1". */
   readonly onExit: (how: string) => void
 }
 

@@ -10,7 +10,7 @@ import { PROCEED, type Action, type Fate } from './tapped-connection.ts'
 export interface Occurrence {
   readonly point: FaultPoint
   readonly sender: ProcessIncarnation
-  /** Such as `billing.ts:41`. Only the run that explains a result has it. */
+  /** The source line, such as `billing.ts:41`. Only the run that explains a result has it. */
   readonly site: string | undefined
   /** Clauses about this effect, and about the previous write of its process. */
   readonly text: string
@@ -125,7 +125,7 @@ export class EffectLog {
   }
 }
 
-/** Such as `kafka.js:14 (called from billing.js:41)`. */
+/** Returns a text such as `kafka.js:14 (called from billing.js:41)`. */
 export function formatSite({ file, line, callers = [] }: SourceLine, directory: string): string {
   const site = `${relative(directory, file)}:${line}`
   const others = callers.map((caller) => formatSite(caller, directory))

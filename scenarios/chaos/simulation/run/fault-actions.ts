@@ -1,4 +1,3 @@
-// The actions from which the faults of the table are made.
 import type { ErrorName } from '../../../../broker/index.ts'
 import { hasDefect, HAZARDS } from '../../../../failures/causes/index.ts'
 import { present } from '../../../../src/base/assert.ts'
@@ -55,7 +54,7 @@ export interface Injection {
   readonly fate?: Fate
   /** The later effects that have the same fate until `run` has finished. */
   readonly spreadsTo?: (effect: Effect) => boolean
-  /** Its first statements run before the effect does. */
+  /** Runs the fault. The code before its first `await` runs before the effect happens. */
   readonly run?: () => Promise<unknown>
 }
 
@@ -244,7 +243,7 @@ export function reject(context: SimFaultContext, errors: Errors): Injection {
   }
 }
 
-/** A process that exits has handled the error, and its restarts would only repeat that. */
+/** Repeats a fault for `durationMs`, or until the process exits, which counts as handling it. */
 export function prolong(
   { clock, point, sender, log }: SimFaultContext,
   injection: Injection,

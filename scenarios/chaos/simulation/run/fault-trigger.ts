@@ -10,7 +10,7 @@ import type { Occurrence } from './effect-log.ts'
 import type { Injection, FaultStage } from './fault-actions.ts'
 import { PROCEED, type Fate } from './tapped-connection.ts'
 
-/** A request has met its fault within this time. */
+/** The time within which a request reaches the broker and its fault takes effect. */
 const ROUND_TRIP_MS = 20
 
 export interface TriggerOptions {

@@ -1,4 +1,3 @@
-// Runs a maintenance fault from its definition.
 import {
   applyFault,
   FAULTS,
@@ -92,7 +91,7 @@ async function prepare(
   await run.feed?.burst(DOOMED_RECORDS)
   await clock.sleep(SETTLE_MS)
 
-  // A restart could meet the next fault of the plan, which would look like a stall.
+  // The service is not restarted, because the plan's next fault could make that look like a stall.
   return prepareDestruction(run, kafka.admin, topic, false)
 }
 

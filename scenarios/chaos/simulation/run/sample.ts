@@ -161,7 +161,7 @@ export class Sample {
     // What follows the last output, such as the deletion from an outbox, has crash points too.
     await clock.sleep(POLL_MS)
 
-    // So does a periodic job.
+    // A periodic job also has crash points.
     effects.becomeIdle()
     await clock.until(
       timeoutMs,

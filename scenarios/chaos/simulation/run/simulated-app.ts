@@ -179,7 +179,7 @@ export class SimulatedApp implements Application {
     return silent && this.nameOf(silent)
   }
 
-  /** For messages, at the start of a sentence. */
+  /** Names a process at the start of a sentence. */
   nameOf({ instance }: ProcessIncarnation): string {
     return this.instances.length > 1 ? `Instance ${instance.number}` : 'The application'
   }

@@ -45,7 +45,7 @@ export class SimulatedFetches implements FetchControl {
     return { remove: () => void (this.#mode = 'usual') }
   }
 
-  /** Virtual time is cheap, so the service always gets all of it. */
+  /** Virtual time is cheap, so this always waits for the full limit. */
   awaitDone(): Promise<void> {
     return this.#clock.sleep(CONSUME_MS)
   }

@@ -43,7 +43,7 @@ const CONTROLLER = 'c1'
 /** The rack of the first broker, which is the one that fails. */
 const CLIENT_RACK = 'r1'
 const RECOVERY_MS = 300_000
-/** A rebalance that goes on at this time of a run counts as a lack of progress. */
+/** A rebalance that is still in progress at this time of a run counts as a stall. */
 const REBALANCES_END_MS = 360_000
 
 /** The runner fences a failed broker itself, so an idle cluster needs almost no events. */
@@ -89,7 +89,7 @@ export class SimulatedKafka implements InputCluster {
   readonly addresses: readonly Address[]
   /** Whether the run has maintenance, which can add brokers and move them. */
   readonly isMaintained: boolean
-  /** If so, every client bootstraps from `STABLE_BOOTSTRAP`. */
+  /** Whether brokers can change their address. Every client then bootstraps from `STABLE_BOOTSTRAP`. */
   readonly movesBrokers: boolean
   /** The time that `awaitRebalances` has waited in all. */
   rebalancingMs = 0
@@ -130,7 +130,6 @@ export class SimulatedKafka implements InputCluster {
     )
   }
 
-  /** The variables that lead the service to the brokers. */
   get env(): Readonly<Record<string, string>> {
     const { security } = this.#settings
     return {

@@ -47,12 +47,12 @@ import { Sample, type SampleOptions } from './sample.ts'
 import { findChanges } from '../../setup/find-changes.ts'
 
 const POLL_MS = 100
-/** A baseline waits this long even if no timer is pending, because a short one may count its turns. */
+/** A baseline waits this long even with no timer pending, because a short timer may count its ticks. */
 const LINGER_MS = 20_000
 /** A baseline waits for the timers that are due within this many timeouts. */
 export const TIMER_TIMEOUTS = 10
 const WORKLOAD_MARKERS = 2
-/** As a fraction of the timeout. */
+/** The fraction of the timeout to wait before a restart, if the service writes to a store. */
 const STORE_PATIENCE = 0.75
 
 export interface SimulatedRunOptions extends Pick<
@@ -81,7 +81,7 @@ export interface SimulatedResult extends RunResult {
   readonly writes: readonly Effect[]
   readonly missedWrites: readonly Effect[]
   readonly isSampleDelivered: boolean
-  /** Whether it got as far as the final restart, and left that out. */
+  /** Whether the run reached the final restart, and skipped it. */
   readonly wasAbridged: boolean
   readonly inputs: readonly Item[]
   readonly readsCommitted: boolean
@@ -324,7 +324,7 @@ export class SimulatedRun {
     history.enter('draining')
     if (!(await completion.drain(true))) return
 
-    // The other instances would hide one whose consumer has stopped.
+    // The progress of other instances would hide an instance whose consumer has stopped.
     const areAllConsuming = (): boolean =>
       this.#app.serving.length < 2 || findSilent(drainingMs) === undefined
     if (!(await clock.until(timeoutMs, areAllConsuming, POLL_MS)))

@@ -18,7 +18,7 @@ export class PageRecorder {
     this.#redactor = createRedactor(subject.scenario)
   }
 
-  /** The result adds the last frame. */
+  /** Returns a function that adds the last frame. */
   watch(cluster: SimCluster): () => void {
     const { world } = cluster
     const nowMs = (): number => world.scheduler.nowMs

@@ -21,7 +21,7 @@ export class SearchTally {
   readonly singles: readonly Single[]
   /** Whether the runs leave out their final restart, which only a check for duplicates must have. */
   readonly isAbridged: boolean
-  /** The sum of the runs that passed, and their number with the run without faults. */
+  /** The combined judgement of the runs that passed. `passes` includes the run without faults. */
   judgement: RunJudgement
   passes = 1
   runs = 0

@@ -8,7 +8,7 @@ import { aimAt, type RunPlan } from '../run-plan.ts'
 import type { Trial } from './session.ts'
 import { until, type WorkerPool } from './worker-pool.ts'
 
-/** With other records, the effects have other numbers, so a fault is tried at each one like its own. */
+/** A fault to try at each effect with this signature, because other records renumber the effects. */
 interface Aim {
   readonly name: SimFaultName
   readonly signature: string

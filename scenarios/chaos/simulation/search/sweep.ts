@@ -36,7 +36,7 @@ export interface Selection {
 export interface Single {
   readonly name: SimFaultName
   readonly point: FaultPoint
-  /** Whether an earlier single has the same fault and effect, for another record or broker. */
+  /** Whether an earlier single fault has the same name and effect, for another record or broker. */
   readonly isRepeat: boolean
 }
 

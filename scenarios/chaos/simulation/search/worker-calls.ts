@@ -1,4 +1,3 @@
-// The interface between a search and its processes.
 import type { Subject } from '../subject.ts'
 import type { SearchSession } from './session.ts'
 
@@ -12,7 +11,7 @@ export type WorkerCalls = {
     ...args: Parameters<SearchSession['learn']>
   ): ReturnType<SearchSession['learn']>
   run: SearchSession['run']
-  /** It follows the baseline, whose records must not hit breakpoints. A run is too short not to wait. */
+  /** Call this after the baseline, which must not hit breakpoints. A run is too short to attach later. */
   awaitDebugger(flags: readonly string[]): void
   measure(): { readonly cpuMs: number; readonly heapBytes: number; readonly rssBytes: number }
 }

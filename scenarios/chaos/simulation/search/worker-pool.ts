@@ -28,7 +28,6 @@ export class WorkerEndedError extends KafketteError {
   }
 }
 
-/** One process of a search. */
 export class SearchWorker {
   readonly ended: Promise<string>
   readonly #child: ChildCalls<WorkerCalls>

@@ -14,7 +14,7 @@ import { interpret, isSameValue, normalize, textOfCell } from './value-forms.ts'
 
 /** The header in which an input record of a sink has its ID. */
 export const ID_HEADER = 'kafkette.id'
-/** No setting changes the form of these in a topic. */
+/** No setting changes how these kinds of value are represented in a topic. */
 const PLAIN_KINDS = new Set(['integer', 'text', 'uuid'])
 
 export type RowOperation = 'insert' | 'update' | 'delete'
@@ -25,7 +25,7 @@ export interface LoggedChange {
   readonly row: LoggedRow
   /** The row after the change, or before a delete. */
   readonly values: Values
-  /** Where it has been seen. */
+  /** The places in which the change has been seen. */
   readonly arrivals: Set<SinkTable | 'topic'>
 }
 
@@ -35,7 +35,7 @@ export interface LoggedRow {
   /** The values that the sink's table had before the first change, with `insert.mode=update`. */
   readonly initial?: Values | undefined
   isReferenced: boolean
-  /** Whether it must get no further change. */
+  /** Whether the row must get no further change. */
   isFinal: boolean
 }
 
@@ -68,7 +68,7 @@ export class ChangeLog {
     return this.#rows.get(flow)?.byIdentity.has(identityOf(flow, values)) === true
   }
 
-  /** Knows the change during `write`, because its record can arrive before the database responds. */
+  /** Registers the change before `write` ends, because its record can arrive before the response. */
   async add(change: LoggedChange, write: () => Promise<void>): Promise<void> {
     const { id, row, values } = change
     const { inOrder, byIdentity } = getOrInsert(this.#rows, row.flow, (): FlowRows => ({

@@ -132,7 +132,7 @@ export class ChangeWriter {
     for (const { key, parent } of links) {
       if (key.columns.every((name) => shared.includes(name))) continue
 
-      // Every second row stays free to be deleted.
+      // Only every second row can be referenced, so that the others can still be deleted.
       const rows = this.#candidatesOf(parent).filter((each, at) => at % 2 === 0 && isSettled(each))
       const row = this.#pick(rows)
       if (row === undefined && parent !== flow) return undefined
@@ -192,7 +192,8 @@ export class ChangeWriter {
       if (operation === 'insert') await origin.insert(values)
       else if (operation === 'update')
         await origin.update(select(identity), select(mutableFieldsOf(row.flow)))
-      // A validator keeps the row, so that no other row takes its unique values.
+      // Without a source, the table only validates rows. It keeps this one, to reserve its unique
+      // values.
       else if (hasSource) await origin.delete(select(identity))
 
       if (operation !== 'insert' || row.initial === undefined) return

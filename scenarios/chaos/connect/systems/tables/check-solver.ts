@@ -60,7 +60,7 @@ export async function acceptsRow(copy: TableCopy, values: Values): Promise<boole
 function conditionsOf(table: FilledTable): readonly Condition[] {
   const { copy } = table
   const { database, shape } = copy
-  // These fail if the cast does.
+  // Each of these expressions fails if the value cannot be cast to the column's type.
   const casts = shape.columns
     .filter(({ kind }) => kind === 'other' && database.kind === 'postgres')
     .map(({ name }) => ({ expression: `num_nulls(${database.listOf([name])}) < 2` }))
@@ -70,7 +70,7 @@ function conditionsOf(table: FilledTable): readonly Condition[] {
     const fields = inputs.flatMap(({ name }) => table.fields.get(name) ?? [])
     if (fields.length === inputs.length) return { table, check, fields }
 
-    // The runner does not know the other values.
+    // The check also depends on columns whose values the runner does not generate.
     if (fields.length > 0) copy.unsolved.add(check)
     return []
   })
@@ -109,7 +109,7 @@ async function findCandidates(
   return field.isCursor ? [field.generate] : candidates
 }
 
-/** Restores the generators unless it succeeds. */
+/** Searches for generators that meet the conditions. If it finds none, it restores the old ones. */
 async function search(
   fields: readonly FlowField[],
   candidates: ReadonlyMap<FlowField, readonly Generator[]>,

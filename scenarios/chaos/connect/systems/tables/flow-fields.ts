@@ -42,7 +42,7 @@ export async function fillRoute(
       ?.untraceableReason ??
     (key.length === 0 ? 'no key of the table reaches every output unchanged' : null)
 
-  // Behind an untraceableReason, any field may be the only one that still has the ID.
+  // If the runner cannot trace the key to the output, any field may be the one that carries the ID.
   const fields = drafts.map((field) =>
     key.includes(field.name) ||
     (untraceableReason !== null && field.type.kind !== 'decimal' && !isOperand(field, route))
@@ -110,7 +110,7 @@ function linkDestination({ fields, links }: Flow, destination: TableDestination)
     copy.parents.set(key, parent && isSameTable(parent.shape.id, key.parent) ? parent : 'keys')
   }
 
-  // The name of a scratch table may be longer than that of the original.
+  // A scratch table's name may be too long for the column that stores the source table's name.
   const labelled = findColumn(copy.shape.columns, destination.trace.tableField ?? '')
   if (labelled !== undefined && labelled.limit < 64) copy.relaxed.set(labelled, TEXT)
 
@@ -218,7 +218,7 @@ function isOperand({ name, type }: FlowField, { origin }: TableRoute): boolean {
   )
 }
 
-/** The user's rows presumably fit both tables. A decimal keeps its scale, so rounding shows. */
+/** Returns a type whose values fit both columns. A decimal keeps its scale, to expose rounding. */
 function narrow(type: ValueType, receiver: ValueType): ValueType {
   if (type.kind === receiver.kind || (isNumeric(type) && isNumeric(receiver))) {
     const shared = receiver.members.filter(

@@ -11,7 +11,6 @@ import { jsonOf, type Generator } from './value-generators.ts'
 const DEFAULT_AGGREGATE = 'order'
 
 export class Outbox {
-  /** The topic of the generated events. */
   readonly topic: string
   readonly #values: Settings
   readonly #aggregate: string
@@ -31,7 +30,7 @@ export class Outbox {
     this.topic = route(this.#aggregate, regex, format)
   }
 
-  /** The columns of a stand-in table. */
+  /** The columns of the fallback table. */
   get columns(): ColumnTypes {
     const texts = [
       this.#field('id', 'id'),

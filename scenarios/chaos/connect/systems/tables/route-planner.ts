@@ -1,4 +1,4 @@
-// Reads the user's tables, and finds the way from each of them to the tables of the sinks.
+// Reads the user's tables, and maps each source table to the tables of the sinks.
 import { compileRegex } from '../../../../../connectors/datagen/regex-strings.ts'
 import { findColumn, plainNameOf, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
@@ -33,7 +33,7 @@ export interface PlannerOptions {
 
 export class RoutePlanner {
   readonly sinkTables: SinkTable[] = []
-  /** These complete "Not tested:". */
+  /** Each entry completes "Not tested:". */
   readonly untested: string[] = []
   /** Why the pipeline may fail in production although it passes the run. */
   readonly risks: string[] = []
@@ -50,7 +50,7 @@ export class RoutePlanner {
     const tables = await this.#readSource(source)
     const shapes = tables.length > 0 ? tables : [await this.#fallbackTableFor(source)]
 
-    // A sink that no table reaches is tested with the first one.
+    // A sink that subscribes to no table's topic is tested with the first table.
     const traces = shapes.map((shape) => this.#traceSource(source, shape))
     const isStray = (settings: Settings): boolean =>
       !traces.some(({ topic }) => subscribes(settings, topic))
@@ -168,7 +168,7 @@ export class RoutePlanner {
     return all.slice(0, limit)
   }
 
-  /** Has the columns of the first sink's table, if that exists. */
+  /** The fallback table gets the columns of the first sink's table, if that table exists. */
   async #fallbackTableFor(source: TableSource): Promise<TableShape> {
     const {
       sinks: [sink],
@@ -405,7 +405,7 @@ export class RoutePlanner {
     return table
   }
 
-  /** An empty database, unlike one with other tables, says nothing about production. */
+  /** Reports a missing table. An empty database says nothing about production, so it is no risk. */
   async #noteMissing(sink: TableSink, name: string): Promise<void> {
     const format = sink.isDebezium ? 'collection.name.format' : 'table.name.format'
     const creation = sink.isDebezium ? 'schema.evolution=basic' : 'auto.create=true'

@@ -29,7 +29,6 @@ export function findStrings(tokens: readonly string[]): readonly string[] {
   return tokens.filter((token) => token.startsWith("'")).map(unquote)
 }
 
-/** The columns whose names occur in an expression. */
 export function findMentioned<Named extends { readonly name: string }>(
   sql: string,
   columns: readonly Named[],

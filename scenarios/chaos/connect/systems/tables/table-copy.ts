@@ -112,7 +112,7 @@ export class TableCopy {
     )
   }
 
-  /** Completes "Not tested:" for each difference from the original. */
+  /** Completes "Not tested:" for each difference from the user's table. */
   listOmissions(): readonly string[] {
     const { id, omitted, hasTriggers, foreignKeys } = this.shape
     const table = plainNameOf(id)

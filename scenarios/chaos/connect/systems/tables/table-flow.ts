@@ -1,4 +1,4 @@
-// The way of one table's rows through a pipeline, and the fields that the runner fills.
+// The path of one table's rows through a pipeline, and the fields that the runner fills.
 import { findColumn, type TableId } from '../../../../../connectors/jdbc/index.ts'
 import type { TableCopy, Values } from './table-copy.ts'
 import type { ShapeColumn, ForeignKey, ValueType } from './table-shape.ts'
@@ -43,7 +43,7 @@ export interface TableRoute {
 export interface FlowField {
   readonly name: string
   readonly column: ShapeColumn
-  /** Fits the column in every table. */
+  /** A type that fits the column in every table. */
   readonly type: ValueType
   /** Whether each row needs its own value. An update never changes it. */
   readonly isUnique: boolean
@@ -67,7 +67,7 @@ export interface Flow extends TableRoute {
   readonly fields: readonly FlowField[]
   readonly identity: readonly FlowField[]
   readonly links: ForeignKeyLink[]
-  /** Why an output is recognized only by the ID in it, so that only inserts can be tested. */
+  /** Why rows cannot be traced to the outputs, or null. Untraceable rows get only inserts. */
   readonly untraceableReason: string | null
 }
 

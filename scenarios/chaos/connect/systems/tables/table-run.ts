@@ -224,7 +224,7 @@ export class TableRun {
       this.#planner.risks.push(...listDeadLettered(flow, this.#log.rowsOf(flow)))
     }
 
-    // A verdict has one reason, so one check names every doubt.
+    // A verdict has only one reason, so a single check lists every risk.
     const { risks } = this.#planner
     if (risks.length > 0) {
       history.add({

@@ -31,7 +31,7 @@ export interface ValueType {
 export interface ShapeColumn extends ValueType {
   readonly name: string
   readonly sqlType: string
-  /** Its part of CREATE TABLE, without CHECK and REFERENCES. */
+  /** The column's part of CREATE TABLE, without CHECK and REFERENCES. */
   readonly definition: string
   readonly isRequired: boolean
   /** What the database writes itself. An `identity` rejects a value in a plain INSERT. */
@@ -50,7 +50,7 @@ export interface ForeignKey {
   readonly columns: readonly string[]
   readonly parent: TableId
   readonly parentColumns: readonly string[]
-  /** Such as `ON DELETE CASCADE`. */
+  /** The referential actions, such as `ON DELETE CASCADE`. */
   readonly actions: string
 }
 

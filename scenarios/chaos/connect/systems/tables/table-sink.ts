@@ -80,7 +80,6 @@ export class TableSink {
     }
   }
 
-  /** The user's tables in the sink's database. */
   listTables(): Promise<readonly ListedTable[]> {
     return this.database.use(async (session) => {
       const isOwn = (schema: string | null): boolean =>

@@ -39,14 +39,14 @@ export interface SourceTable {
 export interface TableSource {
   readonly settings: Settings
   readonly database: ScratchDatabase
-  /** The name of a table that stands in for the user's, and the reason for it. */
+  /** The table to use if the user's table cannot be copied, and the reason why it cannot. */
   readonly fallbackTable: { readonly id: TableId; readonly reason: string }
   listTables(): Promise<readonly TableId[]>
-  /** `table` is null for a stand-in. */
+  /** `table` is null for the fallback table. */
   cursorOf(table: TableId | null): PollingCursor
   topicOf(table: TableId): string
   describe(shape: TableShape): { readonly trace: TransformTrace; readonly limits: Limits }
-  /** Called when the copies exist. A doubt is a reason why the real tables would not work. */
+  /** Called when the copies exist. Each risk is a reason why the real tables would not work. */
   capture(tables: readonly SourceTable[]): Promise<{ changes: Changes; risks: readonly string[] }>
 }
 
@@ -112,7 +112,7 @@ export class PollingSource implements TableSource {
     const mapping = (columns: readonly string[], format: (text: string) => string): string | null =>
       columns[0] === '' ? null : columns.map((each, at) => `.*${names[at]}:${format(each)}`).join()
 
-    // Older releases of the original have no mappings, so they are used only if the tables differ.
+    // Older releases of Confluent's JDBC source lack column mappings, so they are used only if needed.
     const isUniform = new Set(incrementing).size === 1 && new Set(timestamps).size === 1
     const changes: Changes = isUniform
       ? {

@@ -7,7 +7,7 @@ import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { isTrue, transformsOf, type Settings, type Transform } from '../settings.ts'
 
-/** These keep the fields of the value, or only add to them. */
+/** These transforms keep the fields of the value, or only add fields. */
 const NEUTRAL =
   /^(?:InsertHeader|DropHeaders|SetSchemaMetadata.*|TimestampRouter|PartitionRouting|.*\$Key)$/
 
@@ -30,7 +30,6 @@ export interface TransformTrace {
   readonly conversions: ReadonlyMap<string, Conversion>
   /** The added field that has the name of the source's table. */
   readonly tableField?: string | undefined
-  /** The fields that transforms add. */
   readonly added: readonly string[]
   /** The columns that are copied to the key. */
   readonly keyed: readonly string[]
@@ -131,7 +130,7 @@ function applyTransform(trace: TransformTrace, transform: Transform): TransformT
         topic: route(trace.topic, values['topic.regex'], values['topic.replacement']),
       }
     case 'Filter':
-      // No sink subscribes to an empty name.
+      // An unconditional filter drops every record, which an empty topic name represents.
       return 'condition' in values ? blocked(trace, transform) : { ...trace, topic: '' }
     case 'ExtractNewRecordState':
       return unwrap(trace, values)

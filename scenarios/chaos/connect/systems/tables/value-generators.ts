@@ -31,7 +31,7 @@ export interface GeneratorStep {
 /** Bytes are hexadecimal, a boolean is 0 or 1, and times are in UTC. */
 export type Generator = (step: GeneratorStep) => string | null
 
-/** The best come first. `checks` has the tokens of the expressions that mention the column. */
+/** Returns generators, best first. `checks` has the tokens of the expressions that use the column. */
 export function proposeGenerators(
   type: ValueType,
   isUnique: boolean,
