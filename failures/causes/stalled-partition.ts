@@ -55,14 +55,14 @@ export const STALLED_PARTITION: readonly StalledPartitionRule[] = [
     cause: 'offline-partition',
     needs: ['isLeaderUnaware', 'isLeaderIsolated'],
     text: (it) =>
-      `Broker ${it.leader} cannot take over as the leader, because ${it.leaderIsolationReason}.`,
+      `Broker ${it.leader} cannot take over as the leader, because ${it.leaderIsolation}.`,
   },
   { cause: 'small-isr', needs: ['isLed', 'isBelowMinIsr'], text: describeSmallIsr },
   // The high watermark waits for every member of the ISR, and only the controller can remove one.
   {
     cause: 'stuck-follower',
     needs: ['isLed', 'hasStuckFollower', 'isMetadataFrozen'],
-    text: (it) => `${describeStuck(it)} but cannot leave the ISR because ${it.frozenReason}.`,
+    text: (it) => `${describeStuck(it)} but cannot leave the ISR because ${it.quorumLoss}.`,
   },
   {
     cause: 'stuck-follower',
@@ -75,7 +75,7 @@ export const STALLED_PARTITION: readonly StalledPartitionRule[] = [
     needs: ['isLed', 'isDeposedAppending', 'isDeposedIsolated'],
     refutedBy: ['hasNewRecords'],
     text: (it) =>
-      `No producer has switched to the new leader, broker ${it.leader}, and the old one still accepts records because ${it.deposedIsolationReason}.`,
+      `No producer has switched to the new leader, broker ${it.leader}, and the old one still accepts records because ${it.deposedIsolation}.`,
   },
   {
     cause: 'unreachable-leader',
@@ -116,7 +116,7 @@ function continuesUnaware(
   if (!deposed || members.length < Math.min(minInsyncReplicas, replicas.length)) return false
 
   return members.every(
-    (it) => canFollow(it, deposed.broker, cluster) && explainFrozenMetadata(cluster, it.broker),
+    (it) => canFollow(it, deposed.broker, cluster) && findQuorumLoss(cluster, it.broker),
   )
 }
 
@@ -128,9 +128,9 @@ function examine(partition: Partition, cluster: StalledCluster) {
   const stuck = inSync.filter((it) => !canFollow(it, leader, cluster))
   const cutRoles = findCutRoles(partition, cluster)
   const reasons = {
-    frozenReason: explainFrozenMetadata(cluster),
-    leaderIsolationReason: explainFrozenMetadata(cluster, leader),
-    deposedIsolationReason: deposed && explainFrozenMetadata(cluster, deposed.broker),
+    quorumLoss: findQuorumLoss(cluster),
+    leaderIsolation: findQuorumLoss(cluster, leader),
+    deposedIsolation: deposed && findQuorumLoss(cluster, deposed.broker),
   }
 
   const facts = {
@@ -138,9 +138,9 @@ function examine(partition: Partition, cluster: StalledCluster) {
     isLeaderDown: down !== undefined,
     isLed: log?.isLeader,
     isLeaderUnaware: log?.isLeader === false,
-    isMetadataFrozen: reasons.frozenReason !== undefined,
-    isLeaderIsolated: reasons.leaderIsolationReason !== undefined,
-    isDeposedIsolated: reasons.deposedIsolationReason !== undefined,
+    isMetadataFrozen: reasons.quorumLoss !== undefined,
+    isLeaderIsolated: reasons.leaderIsolation !== undefined,
+    isDeposedIsolated: reasons.deposedIsolation !== undefined,
     isDeposedAppending: deposed?.log?.end !== deposed?.log?.highWatermark,
     // Kafka caps the minimum at the replication factor (KIP-966).
     isBelowMinIsr: isr.length < Math.min(minInsyncReplicas, replicas.length),
@@ -166,11 +166,8 @@ function findCutRoles(
     .map(([role]) => role)
 }
 
-/** Says why the metadata cannot change, or why `broker` cannot see a change. Follows "because". */
-function explainFrozenMetadata(
-  { nodes, cuts }: StalledCluster,
-  broker?: number,
-): string | undefined {
+/** Says why the quorum is unavailable, to all nodes or to `broker`. The text follows "because". */
+function findQuorumLoss({ nodes, cuts }: StalledCluster, broker?: number): string | undefined {
   // A dashboard frame does not always include the controllers.
   const voters = nodes.filter(({ quorum }) => quorum?.isVoter === true)
   if (voters.length === 0) return undefined
@@ -201,15 +198,10 @@ function isCut(cuts: readonly CutState[], a: MessageEndpoint, b: MessageEndpoint
   return cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a))
 }
 
-function describeElection({
-  replicas,
-  allowsUncleanElection,
-  frozenReason,
-  cluster,
-}: Facts): string {
+function describeElection({ replicas, allowsUncleanElection, quorumLoss, cluster }: Facts): string {
   const running = replicas.filter(({ down }) => down === undefined)
   if (!running[0]) return 'There is no leader, because no broker with a replica is running.'
-  if (frozenReason !== undefined) return `No leader can be elected, because ${frozenReason}.`
+  if (quorumLoss !== undefined) return `No leader can be elected, because ${quorumLoss}.`
 
   // The controller elects an eligible replica in the same batch in which it unfences its broker.
   const nodeOf = ({ broker }: Replica) => cluster.nodes.find(({ id }) => id === broker)
@@ -225,34 +217,27 @@ function describeElection({
     return `There is no leader, because the log is offline on ${nameBrokers(unfenced)} and no other replica is available.`
   }
 
-  const cut = running.filter(({ broker }) => explainFrozenMetadata(cluster, broker))
+  const cut = running.filter(({ broker }) => findQuorumLoss(cluster, broker))
   return cut.length > 0
     ? `No leader can be elected, because ${nameBrokers(cut)} cannot reach the controller.`
     : `There is no leader, because the controller still counts ${nameBrokers(running)} as offline.`
 }
 
-function describeFailover({ leader, down, replicas, inSync, frozenReason }: Facts): string {
+function describeFailover({ leader, down, replicas, inSync, quorumLoss }: Facts): string {
   const start = `The leader, broker ${leader}, is ${describeDown(down)}`
   if (replicas.length === 1) return `${start}, and no other broker has a replica.`
-  if (frozenReason !== undefined)
-    return `${start}, and no election is possible because ${frozenReason}.`
+  if (quorumLoss !== undefined)
+    return `${start}, and no election is possible because ${quorumLoss}.`
 
   return inSync.some((each) => each.down === undefined)
     ? `${start}, and the controller has not elected another yet.`
     : `${start}, and no other in-sync replica is running.`
 }
 
-function describeSmallIsr({
-  isr,
-  inSync,
-  log,
-  minInsyncReplicas,
-  leaderIsolationReason,
-}: Facts): string {
+function describeSmallIsr({ isr, inSync, log, minInsyncReplicas, leaderIsolation }: Facts): string {
   const size = isr.length === 1 ? '1 replica is' : `${isr.length} replicas are`
   const start = `Only ${size} in sync and min.insync.replicas is ${minInsyncReplicas}, so writes with acks=all are rejected`
-  if (leaderIsolationReason !== undefined)
-    return `${start}; none can rejoin because ${leaderIsolationReason}.`
+  if (leaderIsolation !== undefined) return `${start}; none can rejoin because ${leaderIsolation}.`
 
   const isHeldBack = inSync.every((each) => (each.log?.end ?? 0) > (log?.highWatermark ?? 0))
   return isHeldBack ? `${start} and new records stay unreadable.` : `${start}.`

@@ -43,15 +43,13 @@ export class EarlierState {
 
   /** Like `review`, for a run on a copy of the files, where a repeat would prove nothing. */
   reviewCopy<Result extends RunResult>(result: Result, writesFiles: boolean): Result {
-    const mayHaveEarlierState =
+    const isSuspect =
       writesFiles &&
       this.#scenario.setup === undefined &&
       result.faults.length === 0 &&
       this.#findSuspects(result).length > 0 &&
       result.skips.routes.every(({ later }) => later === 0)
-    return mayHaveEarlierState
-      ? this.#makeInconclusive(result, 'files')
-      : this.#hintIfSilent(result)
+    return isSuspect ? this.#makeInconclusive(result, 'files') : this.#hintIfSilent(result)
   }
 
   #findSuspects(result: RunResult, hasWorked = false): readonly string[] {
