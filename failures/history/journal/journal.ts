@@ -62,14 +62,21 @@ export class Journal {
       return entry
     })
 
+    let state: 'open' | 'responded' | 'delivered' = 'open'
     return {
-      respond: (facts, atMs) => settle(writes, facts, atMs),
+      respond: (facts, atMs) => {
+        assert(state === 'open', 'A request gets at most one response')
+        state = 'responded'
+        settle(writes, facts, atMs)
+      },
       deliver: (facts, atMs) => {
+        assert(state !== 'open', 'a delivery follows its response')
+        assert(state !== 'delivered', 'A response is delivered at most once')
+        state = 'delivered'
         this.latest.onResponse(latest, facts)
         for (const fact of facts) this.#noteDelivery(fact, arrival, atMs)
 
         for (const entry of writes.filter((each) => each !== null)) {
-          assert(entry.respondedMs !== undefined, 'a delivery follows its response')
           entry.isDelivered = true
         }
       },

@@ -24,6 +24,9 @@ export class Recorder implements History {
   #state: RunState = 'starting'
 
   constructor(clock: { nowMs(): number }, faults: readonly NumberedFault[]) {
+    const numbers = new Set(faults.map(({ number }) => number))
+    assert(numbers.size === faults.length, 'Each fault has its own number')
+
     this.#clock = clock
     this.faults = faults.map((each) => ({ ...each, outcome: { state: 'pending' } }))
     this.reports = this.faults.map(reportOf)
@@ -31,6 +34,11 @@ export class Recorder implements History {
 
   add(entry: Untimed<EvidenceEntry>): void {
     const timed = { ...entry, atMs: this.#clock.nowMs() }
+    assert(
+      timed.kind !== 'reading' || timed.inputs === this.contents.inputs.length,
+      'A reading summarizes the current contents',
+    )
+
     this.events.push(timed)
     if (timed.kind === 'destruction') this.generations.add(timed)
   }
@@ -49,6 +57,13 @@ export class Recorder implements History {
   }
 
   setOutcome(record: FaultRecord, outcome: FaultOutcome): void {
+    const before = record.outcome
+    assert(outcome.state !== 'pending', 'A fault never becomes pending again')
+    assert(
+      before.state !== 'fired' || outcome.state !== 'fired' || outcome.firedMs === before.firedMs,
+      'A fault that fires again keeps the time at which it first fired',
+    )
+
     const index = this.faults.indexOf(record)
     present(this.faults[index], 'the fault').outcome = outcome
     Object.assign(present(this.reports[index], 'the fault'), reportOf(record))

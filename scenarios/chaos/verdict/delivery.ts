@@ -1,3 +1,4 @@
+import { assert } from '../../../src/base/assert.ts'
 import { CopyCounter } from '../../../src/base/compare-records.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
 import { isPartialWrite } from '../history/history.ts'
@@ -166,6 +167,7 @@ function findRoutes(results: readonly Result[]): readonly DeliveryRoute[] {
       routes.set(key, route)
       if (isPartialWrite(record.input)) continue
 
+      assert(offset >= route.expected, 'The inputs of a partition are in order of offset')
       route.expected = offset
       if (!missing.includes(place)) route.reached = offset
       else if (detour !== null) route.detoured = offset
@@ -254,6 +256,11 @@ function compareOutputs(target: OutputTarget, record: Delivered): Result {
       result.problem ??= describeDifference(peers[0]?.fields ?? fields, fields, 'the baseline')
     }
   }
+  assert(
+    wanted.length - missing.length + deadLetters <= outputs.length,
+    'An output record counts for at most one expected output',
+  )
+
   const isDeadLettered = deadLetters > 0 && missing.length > 0
   const isDiverted = unpredictedTopic !== null && missing.length > 0
 
@@ -317,6 +324,7 @@ export function findReordered(
       const route = `${record.input.partition} ${item.partition} ${isPerKey ? key : ''}`
       const result = counter.add(index, route)
       if (typeof result === 'number') {
+        assert(result > index, 'Only a later input can overtake a record')
         reordered.push({ ...record, overtakenBy: records[result] as Delivered })
       }
       if (key === null || ![null, key].includes(textOf(item.keyBytes))) continue

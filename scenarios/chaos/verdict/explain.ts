@@ -1,3 +1,4 @@
+import { assert } from '../../../src/base/assert.ts'
 import {
   definiteViolation,
   describePosition,
@@ -100,6 +101,7 @@ class Explanation {
       const diagnosis = diagnose(WRONG_OUTPUT, { faults })
       return this.#explain(kind, [bad.record], problem, wrong.length, diagnosis)
     }
+    assert(kind === 'unexpected' || kind === 'lost', 'A violation has a record that shows it')
     return kind === 'unexpected' ? this.#explainStray() : this.#explainLoss()
   }
 
@@ -123,6 +125,12 @@ class Explanation {
         overtakenMs: findOvertakenMs(record, this.#delivery.target, this.#run),
       }),
     })
+
+    const numbers = new Set(this.#run.faults.map(({ number }) => number))
+    assert(
+      found.suspects.every((number) => numbers.has(number)),
+      'A suspect is a fault of the run',
+    )
 
     const accepted = isConnect ? 'written to the source system' : 'accepted by the service'
     const external = isPartialWrite(input) ? 'whose request failed' : accepted
@@ -232,6 +240,8 @@ class Explanation {
     const { lost: all, target } = this.#delivery
     const ids = new Set(this.#stage.lost.map(({ id }) => id))
     const lost = all.filter(({ id }) => ids.has(id))
+    assert(lost.length > 0, 'The stage of a loss has a lost record')
+
     const whyLost = (record: Missing): Diagnosis => {
       const overtakenMs = findOvertakenMs(record, target, this.#run)
       const loss = circumstancesOf(this.#inStage(record), this.#stage, this.#run, overtakenMs)

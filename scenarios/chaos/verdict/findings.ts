@@ -1,6 +1,6 @@
 // What a history proves so far. docs/reference/evidence.md states the rules and their assumptions.
 // Nothing here reads a time: the runner's timers decide only when it gives up.
-import { present } from '../../../src/base/assert.ts'
+import { assert, present } from '../../../src/base/assert.ts'
 import { eventsOf, type History } from '../history/history.ts'
 import { eventsAfterExit } from '../history/processes.ts'
 import { groupsOf, hasCommitted, type GroupReading, type Reading } from '../history/reading.ts'
@@ -65,6 +65,12 @@ export class HistoryFindings {
     this.#routes = routesOf(compared)
     this.gaps = this.#routes.flatMap((route) => this.#gapsOf(route))
     this.proven = this.#keepProven()
+
+    const inGaps = new Set(this.gaps.map(({ record }) => record))
+    assert(
+      this.deliveries.every(({ lost }) => lost.every((record) => inGaps.has(record))),
+      'Every missing output is on a route',
+    )
   }
 
   get hasViolation(): boolean {

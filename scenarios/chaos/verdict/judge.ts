@@ -1,4 +1,5 @@
 // The verdict of a run, as a pure function of its history.
+import { assert } from '../../../src/base/assert.ts'
 import { formatMs } from '../format-ms.ts'
 import type { TimeoutEntry } from '../history/evidence.ts'
 import { hasFired } from '../history/fault-record.ts'
@@ -111,7 +112,27 @@ export function judge(history: History, rules: Rules): RunJudgement {
     longestDelayMs:
       rules.app === 'command' && rules.targets.length > 0 ? findLongestDelayMs(history) : undefined,
   }
+  if (conclusion.verdict === 'pass') {
+    const hasNothingToCompare = isLearning || rules.input === 'none'
+    assert(findings !== null || hasNothingToCompare, 'A pass has compared its inputs and outputs')
+    assertPass(judgement, findings)
+  }
   return allowForServerClock(judgement, history)
+}
+
+function assertPass({ tallies, checks }: RunJudgement, findings: HistoryFindings | null): void {
+  const deliveries = findings?.deliveries ?? []
+  assert(findings?.hasViolation !== true, 'A pass has no violation')
+  assert(tallies.length === deliveries.length, 'A pass has a tally for every target')
+  assert(
+    [...tallies, ...checks].every(({ passed }) => passed),
+    'A pass has no failed check',
+  )
+
+  for (const { lost, wrong, unpredicted } of deliveries) {
+    assert(lost.length + wrong.length === 0, 'A pass has no missing or wrong output')
+    assert(unpredicted.length === 0, 'A pass has no output that contradicts the baseline')
+  }
 }
 
 /** Combines the parts of a schedule, and requires that their faults together have tested enough. */
@@ -128,6 +149,11 @@ export function combine(
       toInconclusive(findUntested(faults, rules)),
     ])
   }
+
+  assert(
+    conclusion.verdict !== 'pass' || faults.every((each) => each.fault.optional || hasFired(each)),
+    'A pass has fired every required fault',
+  )
 
   const delays = parts.flatMap(({ longestDelayMs }) => longestDelayMs ?? [])
   return {
@@ -152,6 +178,11 @@ function toInconclusive(reason: string | null | undefined): Conclusion | null {
 }
 
 function judgeComparisons(history: History, rules: Rules, findings: HistoryFindings): Comparisons {
+  assert(
+    history.contents.outputs.length >= rules.targets.length,
+    'A reading has the outputs of every target',
+  )
+
   const run = { ...history, ...rules }
   const diversions: string[] = []
 

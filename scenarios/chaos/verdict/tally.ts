@@ -1,4 +1,5 @@
 // The counts of a comparison, as a report shows them.
+import { assert } from '../../../src/base/assert.ts'
 import type { CheckReport } from '../report.ts'
 import type { DeliveryExpectation } from '../scenario.ts'
 import type { Delivery } from './delivery.ts'
@@ -27,6 +28,11 @@ export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'sta
       counts: { 'input records': inputs, keys, wrong: wrong.length },
     }
   }
+
+  assert(
+    delivery.lost.length + (destroyed?.length ?? 0) + deadLettered <= inputs,
+    'An input counts as at most one of missing, destroyed and dead-lettered',
+  )
 
   const counts = {
     'input records': inputs,
