@@ -38,7 +38,7 @@ export interface Application {
   onFault?(): void
   /** Whether every consumer has shown since `sinceMs` that it works. */
   checkConsumers?(sinceMs: number): Promise<'working' | 'waiting' | 'restarted'>
-  /** Names a process whose consumer has been silent since `sinceMs`. `isFetching` covers all processes. */
+  /** Names a process whose consumer is silent since `sinceMs`. `isFetching` is true if any fetched. */
   findSilent?(sinceMs: number, isFetching: boolean): string | undefined
   /** Ends every process and starts it again. Returns false if one is down or has a fault. */
   restart(how: Restart): Promise<boolean>
