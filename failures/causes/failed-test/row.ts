@@ -1,14 +1,13 @@
 import { fits, holds, type Conditions, type Rule } from '../rule.ts'
 import { topicsOf, unmetCall, type Activity } from './activity.ts'
 
-/** A finding takes these members from its subject, and the failure may mention them. */
+/** A finding copies these fields from its subject, and the test's failure may mention them. */
 interface Mentions {
   readonly topic?: string
   readonly topics?: readonly string[]
   readonly group?: string | null
   /** The name of the error that the client got. */
   readonly error?: string | null
-  /** The server's message. */
   readonly reason?: string
 }
 
@@ -16,9 +15,9 @@ interface Mentions {
 type InTest<Subject> = Subject & { readonly isComplete: boolean; readonly isWaiting: boolean }
 
 interface Definition<Subject> extends Omit<Rule<Subject>, 'cause'> {
-  /** If one of these holds, passing tests often show the same, so the cause is only possible. */
-  readonly doubtedBy?: Conditions<Subject>
-  /** What the cluster saw. It follows "likely cause:". */
+  /** If a condition holds, passing tests often look the same, so the cause is only possible. */
+  readonly uncertainIf?: Conditions<Subject>
+  /** Describes what the cluster saw. The text follows "likely cause:". */
   readonly text: (subject: Subject, test: Activity) => string
   readonly advice: string | ((subject: Subject, test: Activity) => string)
 }
@@ -34,7 +33,7 @@ export interface FailedTestFinding extends Pick<Mentions, 'error' | 'reason'> {
   readonly cause: string
   /** The topics and groups that it concerns. */
   readonly names: readonly string[]
-  readonly isDoubtful: boolean
+  readonly isUncertain: boolean
   text(): string
   advice(): string
 }
@@ -45,7 +44,7 @@ export const always = (): boolean => true
 export function row<Subject extends object>(
   cause: string,
   examine: (test: Activity) => Iterable<Subject>,
-  { doubtedBy = [], text, advice, ...conditions }: Definition<InTest<NoInfer<Subject>>>,
+  { uncertainIf = [], text, advice, ...conditions }: Definition<InTest<NoInfer<Subject>>>,
 ): FailedTestRule {
   const findingOf = (subject: InTest<Subject>, test: Activity): FailedTestFinding => {
     const { group, error, reason } = subject as Mentions
@@ -54,7 +53,7 @@ export function row<Subject extends object>(
       error,
       reason,
       names: [...topicsOf([subject as Mentions])].concat(group ?? []),
-      isDoubtful: doubtedBy.some((condition) => holds(condition, subject)),
+      isUncertain: uncertainIf.some((condition) => holds(condition, subject)),
       text: () => text(subject, test),
       advice: () => (typeof advice === 'string' ? advice : advice(subject, test)),
     }

@@ -14,7 +14,7 @@ const REGISTRY_ADVICE: Readonly<Record<number, string>> = {
 export const SERVER_ERRORS: readonly FailedTestRule[] = [
   row('broker-failed', examineOutages, {
     needs: ['isOngoing', 'hasStoppedByItself'],
-    doubtedBy: ['hasInjectedFault'],
+    uncertainIf: ['hasInjectedFault'],
     text: (it) => `broker ${it.broker} stopped by itself: ${it.reason}`,
     advice: (it, { code }) => `remove that cause, then use ${code.startBroker(it.broker)}`,
   }),
@@ -38,7 +38,7 @@ export const SERVER_ERRORS: readonly FailedTestRule[] = [
   row('denied', examineDenials, {
     refutedBy: ['isOptional'],
     // Several users may share a client ID, so a later success does not rule the denial out.
-    doubtedBy: ['isResolved'],
+    uncertainIf: ['isResolved'],
     text: (it) =>
       `${it.principal} was denied ${it.operation} on ${it.resourceType} ${quote(it.resource)} (${it.api} from ${clientName(it.clientId)}): ${it.rule}`,
     advice:
@@ -58,7 +58,7 @@ export const SERVER_ERRORS: readonly FailedTestRule[] = [
   }),
   row('task-failed', examineTasks, {
     refutedBy: ['isOutdated'],
-    doubtedBy: ['isTolerated'],
+    uncertainIf: ['isTolerated'],
     text: (it) =>
       `${typeof it.task === 'number' ? `task ${it.task} of ` : ''}connector ${quote(it.group)} ${it.isTolerated ? 'reported' : 'has failed'}: ${it.reason}`,
     advice: (it) =>
@@ -103,13 +103,13 @@ function* examineDenials({ events, errors }: Activity) {
   for (const denial of eventsOf(events, 'authorization.denied')) {
     const own = rejections.filter((it) => it.api === denial.api && it.clientId === denial.clientId)
     const isResolved = own.length > 0 && own.every((it) => it.isResolved)
-    // Clients do without telemetry if it is denied.
+    // Clients keep working if their telemetry requests are denied.
     const isOptional = denial.api.includes('Telemetry')
     yield { ...denial, topic: denial.resource, error: own[0]?.error, isResolved, isOptional }
   }
 }
 
-/** A connector is the group of its tasks. */
+/** A finding names a connector in its `group` field, because a connector groups its tasks. */
 function* examineTasks({ view, connectFailures }: Activity) {
   for (const { name: group, connector, tasks } of view.connectors) {
     for (const { id: task, state, trace = '' } of [{ ...connector, id: null }, ...tasks]) {

@@ -9,14 +9,14 @@ import { findTopicRoles } from '../history/topic-use.ts'
 import type { InputLog } from '../input/input-log.ts'
 import { quote, type Item } from '../record-id.ts'
 import { connectorAppOf, isInline } from '../scenario-fields.ts'
-import type { InjectorOptions } from './firing.ts'
+import type { InjectorOptions } from './fault-context.ts'
 
 /** After this long, the timeline says what the runner is waiting for. */
 const NOTICE_MS = 5000
 const NO_EPOCHS =
   'The consumer sends no leader epochs (KIP-320), so it skips records if a truncated log grows past its position before it fetches again'
 
-/** The parts of a run, in real time or simulated, that a destruction concerns. */
+/** The components of a real-time or simulated run that are needed to destroy a topic's records. */
 export type WatchedRun = Pick<
   InjectorOptions,
   | 'scenario'
@@ -44,12 +44,12 @@ export function defaultTopicOf(options: WatchedRun): string | undefined {
     .filter((topic) => outputs.targets.some((target) => target.covers(topic)))
     .sort()
 
-  const usable = written.find((topic) => findDestructionObstacle(options, topic) === null)
+  const usable = written.find((topic) => findDestructionSkipReason(options, topic) === null)
   return feed?.topic ?? usable ?? written[0]
 }
 
 /** The reason why the runner could not tell destroyed records from lost ones, or null. */
-export function findDestructionObstacle(options: WatchedRun, topic: string): string | null {
+export function findDestructionSkipReason(options: WatchedRun, topic: string): string | null {
   const { scenario, outputs, history, feed } = options
   if (topic === '') return 'the application used no topic'
   if (outputs.targets.some(({ isFinal }) => isFinal)) {
@@ -165,7 +165,7 @@ function lacksLeaderEpochs({ history }: WatchedRun, { topic }: InputLog): boolea
   return fetches.length > 0 && fetches.every(({ leaderEpoch = -1 }) => leaderEpoch < 0)
 }
 
-/** By partition. A new leader responds only when its high watermark is valid (KIP-207). */
+/** Returns the end offset of each partition. A new leader waits for a valid high watermark (KIP-207). */
 async function findEnds(
   admin: Pick<Admin, 'records'>,
   { topic, records }: InputLog,

@@ -1,11 +1,11 @@
-// Counts the records that one firing of a fault affects.
+// Counts the records that one injection of a fault affects.
 import type { FaultStep, Witness } from '../report.ts'
 import { isCustom, isInline } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import { EVIDENCE_APIS } from '../watch/watched-apis.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 import { definitionOf } from './fault-table.ts'
-import { BURST_RECORDS, type InjectorOptions } from './firing.ts'
+import { BURST_RECORDS, type InjectorOptions } from './fault-context.ts'
 
 /** The requests with which the application writes or commits records that it has received. */
 const WORK_APIS = new Set<unknown>(EVIDENCE_APIS.filter((api) => api !== 'Fetch'))
@@ -70,7 +70,7 @@ export class WitnessCounter {
     return { kind, records: this.#known ?? this.#inFlight + arrived }
   }
 
-  /** The end of a process affects only what it has then. Other faults also affect later input. */
+  /** A process exit affects only the records that the process holds. Other faults affect later input. */
   #isInstant(): boolean {
     const isAtWork = this.#held === null || WORK_APIS.has(this.#held.api)
     return definitionOf(this.#fault).endsProcess === true && isAtWork

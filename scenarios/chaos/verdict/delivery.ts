@@ -1,6 +1,7 @@
+import { assert } from '../../../src/base/assert.ts'
 import { CopyCounter } from '../../../src/base/compare-records.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
-import { isLeftover } from '../history/history.ts'
+import { isPartialWrite } from '../history/history.ts'
 import { finalsOf, isSameOutput, select } from './baseline-model.ts'
 import { fieldsOf, findDifference, KEY, type Fields } from './record-fields.ts'
 import { describeMatch, quote, type Item } from '../record-id.ts'
@@ -18,17 +19,17 @@ export interface Delivered {
 
 /** An input that lacks outputs. */
 export interface Missing extends Delivered {
-  /** The places of those outputs. */
+  /** The topics and sinks that lack those outputs. */
   readonly missing: readonly string[]
   /** The input of the run, if `input` is its copy in the topic between two connectors. */
   readonly origin?: Item
 }
 
-/** The way from one input partition to one topic or sink. The numbers are input offsets, or -1. */
+/** The path from one input partition to one topic or sink. The numbers are input offsets, or -1. */
 export interface DeliveryRoute {
   readonly partition: number
   readonly place: string
-  /** The last input that should take it, the last that did, and the last that went elsewhere. */
+  /** The last input that should take the route, the last that did, and the last that went elsewhere. */
   readonly expected: number
   readonly reached: number
   readonly detoured: number
@@ -55,7 +56,7 @@ export interface Delivery {
   })[]
   /** Output records whose ID is missing, or is not in the input. */
   readonly unexpected: readonly Item[]
-  /** Those that also belong to no ID that was rejected, or was in an earlier run. */
+  /** The unexpected records that also match no rejected ID, and no ID of an earlier run. */
   readonly unmatched: readonly Item[]
   /** Records of aborted transactions that have an output. */
   readonly aborted: readonly Delivered[]
@@ -77,7 +78,7 @@ interface Result {
   readonly record: Delivered
   readonly places: readonly string[]
   readonly missing: readonly string[]
-  /** What it has in place of the missing outputs. */
+  /** The kind of output that the input has instead of the missing ones, or null. */
   readonly detour: 'dead-letter' | 'unpredicted' | null
   readonly unpredictedTopic: string | null
   readonly hasSurplus: boolean
@@ -164,8 +165,9 @@ function findRoutes(results: readonly Result[]): readonly DeliveryRoute[] {
       const key = `${partition} ${place}`
       const route = routes.get(key) ?? { partition, place, expected: -1, reached: -1, detoured: -1 }
       routes.set(key, route)
-      if (isLeftover(record.input)) continue
+      if (isPartialWrite(record.input)) continue
 
+      assert(offset >= route.expected, 'The inputs of a partition are in order of offset')
       route.expected = offset
       if (!missing.includes(place)) route.reached = offset
       else if (detour !== null) route.detoured = offset
@@ -254,6 +256,11 @@ function compareOutputs(target: OutputTarget, record: Delivered): Result {
       result.problem ??= describeDifference(peers[0]?.fields ?? fields, fields, 'the baseline')
     }
   }
+  assert(
+    wanted.length - missing.length + deadLetters <= outputs.length,
+    'An output record counts for at most one expected output',
+  )
+
   const isDeadLettered = deadLetters > 0 && missing.length > 0
   const isDiverted = unpredictedTopic !== null && missing.length > 0
 
@@ -317,6 +324,7 @@ export function findReordered(
       const route = `${record.input.partition} ${item.partition} ${isPerKey ? key : ''}`
       const result = counter.add(index, route)
       if (typeof result === 'number') {
+        assert(result > index, 'Only a later input can overtake a record')
         reordered.push({ ...record, overtakenBy: records[result] as Delivered })
       }
       if (key === null || ![null, key].includes(textOf(item.keyBytes))) continue

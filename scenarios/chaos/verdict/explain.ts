@@ -1,4 +1,4 @@
-// Builds the violations of a report.
+import { assert } from '../../../src/base/assert.ts'
 import {
   definiteViolation,
   describePosition,
@@ -16,10 +16,10 @@ import {
   type Diagnosis,
 } from '../../../failures/causes/index.ts'
 import { fetchesOf, logOffsetOf } from '../../../failures/history/journal/index.ts'
-import { isLeftover, type ExtraRecord } from '../history/history.ts'
+import { isPartialWrite, type ExtraRecord } from '../history/history.ts'
 import { hasFired, reportOf } from '../history/fault-record.ts'
 import { blameLibrary } from '../history/clients.ts'
-import { findReached } from './leftovers.ts'
+import { findReached } from './partial-writes.ts'
 import { circumstancesOf, findOvertakenMs } from './loss-circumstances.ts'
 import type { Run } from './rules.ts'
 import { SAMPLE_RECORDS, type RecordHistory } from './record-history.ts'
@@ -101,6 +101,7 @@ class Explanation {
       const diagnosis = diagnose(WRONG_OUTPUT, { faults })
       return this.#explain(kind, [bad.record], problem, wrong.length, diagnosis)
     }
+    assert(kind === 'unexpected' || kind === 'lost', 'A violation has a record that shows it')
     return kind === 'unexpected' ? this.#explainStray() : this.#explainLoss()
   }
 
@@ -125,8 +126,14 @@ class Explanation {
       }),
     })
 
+    const numbers = new Set(this.#run.faults.map(({ number }) => number))
+    assert(
+      found.suspects.every((number) => numbers.has(number)),
+      'A suspect is a fault of the run',
+    )
+
     const accepted = isConnect ? 'written to the source system' : 'accepted by the service'
-    const external = isLeftover(input) ? 'whose request failed' : accepted
+    const external = isPartialWrite(input) ? 'whose request failed' : accepted
     const origin = input.partition < 0 ? external : describePosition(input)
     const stage = `\nThe timeline follows the stage that reads it from ${describePosition(staged)}`
     return {
@@ -233,6 +240,8 @@ class Explanation {
     const { lost: all, target } = this.#delivery
     const ids = new Set(this.#stage.lost.map(({ id }) => id))
     const lost = all.filter(({ id }) => ids.has(id))
+    assert(lost.length > 0, 'The stage of a loss has a lost record')
+
     const whyLost = (record: Missing): Diagnosis => {
       const overtakenMs = findOvertakenMs(record, target, this.#run)
       const loss = circumstancesOf(this.#inStage(record), this.#stage, this.#run, overtakenMs)

@@ -1,4 +1,5 @@
 // The verdict of a run, as a pure function of its history.
+import { assert } from '../../../src/base/assert.ts'
 import { formatMs } from '../format-ms.ts'
 import type { TimeoutEntry } from '../history/evidence.ts'
 import { hasFired } from '../history/fault-record.ts'
@@ -19,7 +20,7 @@ import { allowHint, findMissedFault, findUntested, listIdleFaults } from './cove
 import { addTallies, tallyOf, type Tally } from './tally.ts'
 import { plainViolation } from './explain.ts'
 import { HistoryFindings } from './findings.ts'
-import { listUnfollowed } from './leftovers.ts'
+import { listUnfollowed } from './partial-writes.ts'
 import { findRiskySettings } from './risky-settings.ts'
 import type { Rules } from './rules.ts'
 import { allowForServerClock } from './server-clock.ts'
@@ -46,10 +47,10 @@ export interface RunJudgement {
   readonly longestDelayMs?: number | undefined
 }
 
-/** The results of the comparisons. Without a violation or a doubt, they are proven to hold. */
+/** The results of the comparisons. They hold if there is no violation and no `inconclusiveReason`. */
 interface Comparisons {
   readonly violations: readonly Violation[]
-  readonly doubt: string | null
+  readonly inconclusiveReason: string | null
   readonly tallies: readonly Tally[]
 }
 
@@ -78,7 +79,7 @@ export function judge(history: History, rules: Rules): RunJudgement {
       violation,
     })),
     ...history.events.map((entry) => judgeEvent(entry, history, rules, findings)),
-    doubtOf(lacksReading ? ENDED_EARLY : comparisons?.doubt),
+    toInconclusive(lacksReading ? ENDED_EARLY : comparisons?.inconclusiveReason),
   ]
   const conclusion =
     conclusions.find((it) => it?.verdict === 'fail' && !isAccepted(it.violation, rules.accept)) ??
@@ -111,7 +112,27 @@ export function judge(history: History, rules: Rules): RunJudgement {
     longestDelayMs:
       rules.app === 'command' && rules.targets.length > 0 ? findLongestDelayMs(history) : undefined,
   }
+  if (conclusion.verdict === 'pass') {
+    const hasNothingToCompare = isLearning || rules.input === 'none'
+    assert(findings !== null || hasNothingToCompare, 'A pass has compared its inputs and outputs')
+    assertPass(judgement, findings)
+  }
   return allowForServerClock(judgement, history)
+}
+
+function assertPass({ tallies, checks }: RunJudgement, findings: HistoryFindings | null): void {
+  const deliveries = findings?.deliveries ?? []
+  assert(findings?.hasViolation !== true, 'A pass has no violation')
+  assert(tallies.length === deliveries.length, 'A pass has a tally for every target')
+  assert(
+    [...tallies, ...checks].every(({ passed }) => passed),
+    'A pass has no failed check',
+  )
+
+  for (const { lost, wrong, unpredicted } of deliveries) {
+    assert(lost.length + wrong.length === 0, 'A pass has no missing or wrong output')
+    assert(unpredicted.length === 0, 'A pass has no output that contradicts the baseline')
+  }
 }
 
 /** Combines the parts of a schedule, and requires that their faults together have tested enough. */
@@ -125,9 +146,14 @@ export function combine(
     const missed = findMissedFault(faults)
     conclusion = mostSevere([
       missed === null ? null : { verdict: 'error', reason: missed },
-      doubtOf(findUntested(faults, rules)),
+      toInconclusive(findUntested(faults, rules)),
     ])
   }
+
+  assert(
+    conclusion.verdict !== 'pass' || faults.every((each) => each.fault.optional || hasFired(each)),
+    'A pass has fired every required fault',
+  )
 
   const delays = parts.flatMap(({ longestDelayMs }) => longestDelayMs ?? [])
   return {
@@ -147,11 +173,16 @@ function mostSevere(conclusions: readonly (Conclusion | null | undefined)[]): Co
   return found[0] ?? { verdict: 'pass' }
 }
 
-function doubtOf(reason: string | null | undefined): Conclusion | null {
+function toInconclusive(reason: string | null | undefined): Conclusion | null {
   return typeof reason === 'string' ? { verdict: 'inconclusive', reason } : null
 }
 
 function judgeComparisons(history: History, rules: Rules, findings: HistoryFindings): Comparisons {
+  assert(
+    history.contents.outputs.length >= rules.targets.length,
+    'A reading has the outputs of every target',
+  )
+
   const run = { ...history, ...rules }
   const diversions: string[] = []
 
@@ -164,19 +195,19 @@ function judgeComparisons(history: History, rules: Rules, findings: HistoryFindi
     })
     return { delivery, violation: explainUnaccepted({ ...delivery, lost }, run) }
   })
-  const doubt =
+  const inconclusiveReason =
     diversions[0] ??
     findUnaccounted(history, rules, findings.deliveries) ??
     findIncomplete(history, rules, findings)
 
   // A comparison that is neither violated nor complete has no result.
   const tallies = results
-    .filter(({ violation }) => violation !== null || doubt === null)
+    .filter(({ violation }) => violation !== null || inconclusiveReason === null)
     .map(({ delivery, violation }) => tallyOf(delivery, violation === null ? 'passed' : 'violated'))
 
   return {
     violations: results.flatMap(({ violation }) => violation ?? []),
-    doubt,
+    inconclusiveReason,
     tallies,
   }
 }
@@ -199,7 +230,8 @@ function judgeEvent(
   }
 
   if (entry.kind !== 'check' || entry.result === 'passed') return null
-  if (entry.result === 'undecided') return doubtOf(`check ${quote(entry.name)} ${entry.detail}`)
+  if (entry.result === 'undecided')
+    return toInconclusive(`check ${quote(entry.name)} ${entry.detail}`)
 
   const summary = `Check ${quote(entry.name)} failed: ${entry.detail}`
   return {
@@ -208,7 +240,7 @@ function judgeEvent(
   }
 }
 
-/** An expired timer shows a stall at most. */
+/** A timeout can prove a stall, but never a loss. */
 function judgeTimeout(
   timeout: TimeoutEntry,
   history: History,

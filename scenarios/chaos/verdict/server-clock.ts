@@ -3,7 +3,6 @@
 import { eventsOf, type History } from '../history/history.ts'
 import type { StallReport, Violation } from '../report.ts'
 
-/** The part of a judgement that this rule reads. */
 interface Judged {
   readonly conclusion:
     | { readonly verdict: 'pass' }
@@ -28,12 +27,12 @@ export function allowForServerClock<T extends Judged>(judgement: T, history: His
     return { ...judgement, untested: [...untested, gap] }
   }
 
-  const doubt = `${reliance}, which does not follow virtual time; confirm the result in real time, without --simulate`
+  const caveat = `${reliance}, which does not follow virtual time; confirm the result in real time, without --simulate`
   if (conclusion.verdict === 'fail') {
-    const reason = `a violation may be an artifact of the simulation: ${doubt}. ${conclusion.violation.summary}`
+    const reason = `a violation may be an artifact of the simulation: ${caveat}. ${conclusion.violation.summary}`
     return { ...judgement, conclusion: { verdict: 'inconclusive', reason }, tallies: [] }
   }
 
   if (conclusion.stall === undefined) return judgement
-  return { ...judgement, conclusion: { ...conclusion, reason: `${conclusion.reason}\n${doubt}` } }
+  return { ...judgement, conclusion: { ...conclusion, reason: `${conclusion.reason}\n${caveat}` } }
 }

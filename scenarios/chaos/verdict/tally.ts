@@ -1,4 +1,5 @@
 // The counts of a comparison, as a report shows them.
+import { assert } from '../../../src/base/assert.ts'
 import type { CheckReport } from '../report.ts'
 import type { DeliveryExpectation } from '../scenario.ts'
 import type { Delivery } from './delivery.ts'
@@ -28,6 +29,11 @@ export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'sta
     }
   }
 
+  assert(
+    delivery.lost.length + (destroyed?.length ?? 0) + deadLettered <= inputs,
+    'An input counts as at most one of missing, destroyed and dead-lettered',
+  )
+
   const counts = {
     'input records': inputs,
     'output records': delivery.outputs,
@@ -42,7 +48,7 @@ export function tallyOf(delivery: Delivery, result: 'passed' | 'violated' | 'sta
   return { name: `${guarantee} delivery to ${place}`, passed, isSink: target.isSink, counts }
 }
 
-/** Adds up the parts of a schedule. There is no result unless each part has all of its own. */
+/** Adds up the tallies of a schedule's parts. Returns none if any part lacks a tally. */
 export function addTallies([
   first = [],
   ...others

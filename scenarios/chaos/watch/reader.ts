@@ -1,4 +1,4 @@
-// Takes the readings of a run.
+// Reads the groups, the outputs and the input of a run, and adds each snapshot to its history.
 import { getOrInsert } from '../../../src/base/get-or-insert.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { RecordContent } from '../../../failures/history/journal/index.ts'
@@ -13,7 +13,7 @@ import type { Decode, Item } from '../record-id.ts'
 import { compareContents, summarizeContents } from '../verdict/compare-contents.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { isCommitted, precedes } from '../verdict/findings.ts'
-import { findLeftovers } from '../verdict/leftovers.ts'
+import { findPartialWrites } from '../verdict/partial-writes.ts'
 import type { Rules } from '../verdict/rules.ts'
 import type { OutputTarget } from '../verdict/target.ts'
 import { HeldRecords } from './held-records.ts'
@@ -59,7 +59,7 @@ export class OutputReader {
     const { inputs, deleted } = await this.#readInputs()
 
     const unaccepted = source.listUnaccepted?.() ?? []
-    const leftovers = findLeftovers(
+    const partialWrites = findPartialWrites(
       unaccepted,
       rules.targets,
       { ...written, inputs },
@@ -68,7 +68,7 @@ export class OutputReader {
 
     let contents: Contents = {
       ...written,
-      inputs: [...inputs, ...leftovers].sort(byPosition),
+      inputs: [...inputs, ...partialWrites].sort(byPosition),
       deleted,
       extras: [...(feed?.extras ?? [])],
       acceptedMs,

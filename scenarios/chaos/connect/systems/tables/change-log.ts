@@ -14,7 +14,7 @@ import { interpret, isSameValue, normalize, textOfCell } from './value-forms.ts'
 
 /** The header in which an input record of a sink has its ID. */
 export const ID_HEADER = 'kafkette.id'
-/** No setting changes the form of these in a topic. */
+/** No setting changes how these kinds of value are represented in a topic. */
 const PLAIN_KINDS = new Set(['integer', 'text', 'uuid'])
 
 export type RowOperation = 'insert' | 'update' | 'delete'
@@ -25,7 +25,7 @@ export interface LoggedChange {
   readonly row: LoggedRow
   /** The row after the change, or before a delete. */
   readonly values: Values
-  /** Where it has been seen. */
+  /** The places in which the change has been seen. */
   readonly arrivals: Set<SinkTable | 'topic'>
 }
 
@@ -35,7 +35,7 @@ export interface LoggedRow {
   /** The values that the sink's table had before the first change, with `insert.mode=update`. */
   readonly initial?: Values | undefined
   isReferenced: boolean
-  /** Whether it must get no further change. */
+  /** Whether the row must get no further change. */
   isFinal: boolean
 }
 
@@ -68,7 +68,7 @@ export class ChangeLog {
     return this.#rows.get(flow)?.byIdentity.has(identityOf(flow, values)) === true
   }
 
-  /** Knows the change during `write`, because its record can arrive before the database responds. */
+  /** Registers the change before `write` ends, because its record can arrive before the response. */
   async add(change: LoggedChange, write: () => Promise<void>): Promise<void> {
     const { id, row, values } = change
     const { inOrder, byIdentity } = getOrInsert(this.#rows, row.flow, (): FlowRows => ({
@@ -114,7 +114,7 @@ export class ChangeLog {
         .filter((each) => each.table === table)
         .map(({ trace }) => ({ flow, trace })),
     )
-    const isOpaque = sources.some(({ flow }) => flow.obstacle !== null)
+    const isOpaque = sources.some(({ flow }) => flow.untraceableReason !== null)
     const shown: LoggedChange[] = []
     const problems: string[] = []
     const present = new Set<LoggedRow>()
@@ -158,7 +158,7 @@ export class ChangeLog {
     if (typeof own === 'string') return [own]
 
     const flow = [...this.#rows.keys()].find(({ header }) => header in headers)
-    if (flow?.obstacle === null) return [this.#findChange(flow, record)?.id ?? []].flat()
+    if (flow?.untraceableReason === null) return [this.#findChange(flow, record)?.id ?? []].flat()
 
     const parts = [
       keyBytes?.toString('latin1'),
@@ -198,7 +198,7 @@ export class ChangeLog {
 
   /** Finds the row with these cells' key, and the last of its versions that are most like them. */
   #match(flow: Flow, trace: TransformTrace, cells: Cells): Match | undefined {
-    if (flow.obstacle !== null) return undefined
+    if (flow.untraceableReason !== null) return undefined
 
     const names = Object.keys(cells)
     const cellOf = ({ name }: FlowField): unknown =>

@@ -116,13 +116,14 @@ export class ChangeWriter {
 
   /** Returns undefined while a table that the row must reference has no row. */
   #newValues(flow: Flow, step: GeneratorStep): Values | undefined {
-    const { fields, identity, links, obstacle } = flow
+    const { fields, identity, links, untraceableReason } = flow
     const values = new Map(fields.map((field) => [field.name, this.#generate(field, step)]))
 
     // Rows that differ in one part of a composite key expose a sink that uses only the other parts.
     const sibling = this.#options.log.rowsOf(flow).at(-1)?.changes[0]?.values
     const own = this.#pick(identity)
-    const sharesKey = sibling !== undefined && obstacle === null && this.#random.chance(500)
+    const sharesKey =
+      sibling !== undefined && untraceableReason === null && this.#random.chance(500)
     const shared = identity
       .filter((each) => sharesKey && each !== own && !each.isCursor)
       .map(({ name }) => name)
@@ -131,7 +132,7 @@ export class ChangeWriter {
     for (const { key, parent } of links) {
       if (key.columns.every((name) => shared.includes(name))) continue
 
-      // Every second row stays free to be deleted.
+      // Only every second row can be referenced, so that the others can still be deleted.
       const rows = this.#candidatesOf(parent).filter((each, at) => at % 2 === 0 && isSettled(each))
       const row = this.#pick(rows)
       if (row === undefined && parent !== flow) return undefined
@@ -191,7 +192,8 @@ export class ChangeWriter {
       if (operation === 'insert') await origin.insert(values)
       else if (operation === 'update')
         await origin.update(select(identity), select(mutableFieldsOf(row.flow)))
-      // A validator keeps the row, so that no other row takes its unique values.
+      // Without a source, the table only validates rows. It keeps this one, to reserve its unique
+      // values.
       else if (hasSource) await origin.delete(select(identity))
 
       if (operation !== 'insert' || row.initial === undefined) return

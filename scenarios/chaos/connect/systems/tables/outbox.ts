@@ -2,7 +2,7 @@
 import { findColumn } from '../../../../../connectors/jdbc/index.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { type Settings } from '../settings.ts'
-import { TEXT, type ColumnTypes } from './stand-in-table.ts'
+import { TEXT, type ColumnTypes } from './fallback-table.ts'
 import { isNumeric, type FlowField } from './table-flow.ts'
 import type { TableShape } from './table-shape.ts'
 import { pairsOf, route } from './transform-trace.ts'
@@ -11,7 +11,6 @@ import { jsonOf, type Generator } from './value-generators.ts'
 const DEFAULT_AGGREGATE = 'order'
 
 export class Outbox {
-  /** The topic of the generated events. */
   readonly topic: string
   readonly #values: Settings
   readonly #aggregate: string
@@ -31,7 +30,7 @@ export class Outbox {
     this.topic = route(this.#aggregate, regex, format)
   }
 
-  /** The columns of a stand-in table. */
+  /** The columns of the fallback table. */
   get columns(): ColumnTypes {
     const texts = [
       this.#field('id', 'id'),

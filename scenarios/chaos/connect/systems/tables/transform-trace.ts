@@ -7,7 +7,7 @@ import { JavaPattern } from '../../../../../src/base/patterns/java-pattern.ts'
 import { splitList } from '../../../../../src/base/split-list.ts'
 import { isTrue, transformsOf, type Settings, type Transform } from '../settings.ts'
 
-/** These keep the fields of the value, or only add to them. */
+/** These transforms keep the fields of the value, or only add fields. */
 const NEUTRAL =
   /^(?:InsertHeader|DropHeaders|SetSchemaMetadata.*|TimestampRouter|PartitionRouting|.*\$Key)$/
 
@@ -30,7 +30,6 @@ export interface TransformTrace {
   readonly conversions: ReadonlyMap<string, Conversion>
   /** The added field that has the name of the source's table. */
   readonly tableField?: string | undefined
-  /** The fields that transforms add. */
   readonly added: readonly string[]
   /** The columns that are copied to the key. */
   readonly keyed: readonly string[]
@@ -41,7 +40,7 @@ export interface TransformTrace {
   /** Whether a delete causes a record that has a value, and how many that have none. */
   readonly deletes: { readonly hasValue: boolean; readonly tombstones: number }
   /** Why the fields cannot be followed any further. */
-  readonly obstacle: string | null
+  readonly untraceableReason: string | null
 }
 
 export function startTrace(topic: string, columns: readonly string[] = []): TransformTrace {
@@ -56,7 +55,7 @@ export function startTrace(topic: string, columns: readonly string[] = []): Tran
     isOutbox: false,
     deletedField: '__deleted',
     deletes: { hasValue: false, tombstones: 0 },
-    obstacle: null,
+    untraceableReason: null,
   }
 }
 
@@ -72,7 +71,7 @@ export function traceTransforms(
       return { ...trace, deletes: { ...trace.deletes, tombstones: 0 } }
     }
     if (scope === 'rows' && transform.type === 'EventRouter') {
-      return { ...trace, topic: outboxTopic, isOutbox: true, obstacle: 'it is an outbox' }
+      return { ...trace, topic: outboxTopic, isOutbox: true, untraceableReason: 'it is an outbox' }
     }
     if (scope === 'unknown') return blocked(trace, transform)
     return scope === 'rows' ? applyTransform(trace, transform) : trace
@@ -131,7 +130,7 @@ function applyTransform(trace: TransformTrace, transform: Transform): TransformT
         topic: route(trace.topic, values['topic.regex'], values['topic.replacement']),
       }
     case 'Filter':
-      // No sink subscribes to an empty name.
+      // An unconditional filter drops every record, which an empty topic name represents.
       return 'condition' in values ? blocked(trace, transform) : { ...trace, topic: '' }
     case 'ExtractNewRecordState':
       return unwrap(trace, values)
@@ -238,8 +237,8 @@ function unwrap(trace: TransformTrace, settings: Settings): TransformTrace {
 }
 
 function blocked(trace: TransformTrace, { alias }: Transform): TransformTrace {
-  const obstacle = `the runner cannot follow a row through the transform "${alias}"`
-  return { ...trace, obstacle: trace.obstacle ?? obstacle }
+  const untraceableReason = `the runner cannot follow a row through the transform "${alias}"`
+  return { ...trace, untraceableReason: trace.untraceableReason ?? untraceableReason }
 }
 
 export function pairsOf(list: string | undefined): readonly (readonly string[])[] {
