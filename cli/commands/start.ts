@@ -111,7 +111,7 @@ function addNetworkOptions(command: Command): Command {
     )
     .option(
       '--connect-strict',
-      'make bundled plugins ignore, reject or fail on whatever their Java originals do',
+      'make bundled plugins ignore, reject or fail on whatever the Java plugins do',
     )
     .option('--connect-allow-aws', 'let the S3 sink contact Amazon')
     .addOption(registryPortOption())

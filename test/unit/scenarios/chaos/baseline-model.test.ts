@@ -69,7 +69,7 @@ function judge(...args: Parameters<typeof compare>) {
   const rules = { targets: [delivery.target], allowUntested: [] } as never
   return {
     violation: explainDelivery(delivery, runOf(history, { hasRequests: false })),
-    doubt: findUnaccounted(history, rules, [delivery]),
+    reason: findUnaccounted(history, rules, [delivery]),
   }
 }
 
@@ -85,7 +85,7 @@ describe('a filter', () => {
   })
 
   it('makes a run inconclusive if a filtered input has an output', () => {
-    expect(judge(filter, copy).doubt).toContain('the baseline predicted none')
+    expect(judge(filter, copy).reason).toContain('the baseline predicted none')
   })
 
   it('without a cycle is learned only for the same input', () => {
@@ -127,7 +127,7 @@ describe('fan-out and routing', () => {
 
   it.each(['*', 'out'])('find a misrouted record with the output %s', (output) => {
     expect(compare(route, route, { output }).lost).toEqual([])
-    expect(judge(route, copy, { output }).doubt).toContain('went to "out" instead')
+    expect(judge(route, copy, { output }).reason).toContain('went to "out" instead')
   })
 
   it('are not confused with a redelivery in the baseline', () => {
@@ -225,15 +225,15 @@ describe('an aggregate', () => {
 
   it('is compared by the last value of each key', () => {
     const overcount = except(count, INPUTS - 1, () => [['out', 'key-0', { count: 61 }]])
-    expect(judge(count, count, { keys: 2 }, null)).toMatchObject({ violation: null, doubt: null })
+    expect(judge(count, count, { keys: 2 }, null)).toMatchObject({ violation: null, reason: null })
     expect(judge(count, overcount, { keys: 2 }, null).violation?.summary).toBe(
       'The final value of key "key-0" in "out" is wrong: the field "count" is 61, but it was 60 in the baseline',
     )
   })
 
   it('may skip an update only if it is declared', () => {
-    expect(judge(count, gap, {}, null).doubt).toContain('119 records, but it had 120')
-    expect(judge(count, gap, { guarantee: 'final-value' }, null).doubt).toBeNull()
+    expect(judge(count, gap, {}, null).reason).toContain('119 records, but it had 120')
+    expect(judge(count, gap, { guarantee: 'final-value' }, null).reason).toBeNull()
   })
 
   it('is not assumed for outputs without a key or an ID', () => {

@@ -1,4 +1,4 @@
-// Each test removes one piece of evidence from a history that has a verdict, or adds a doubt.
+// Each test removes one piece of evidence from a history that has a verdict, or adds a reason to distrust it.
 import { describe, expect, it } from 'vitest'
 import type { Contents } from '../../../../scenarios/chaos/history/history.ts'
 import { finalsOf } from '../../../../scenarios/chaos/verdict/baseline-model.ts'

@@ -90,14 +90,14 @@ it('lists an unsupported fault that has no kind', () => {
 })
 
 it("names the platform's limit if no fault fired", () => {
-  const standing: FaultRecord = {
+  const lasting: FaultRecord = {
     ...FIRED,
     fault: { fault: 'kill-if-ahead', optional: true },
     outcome: { state: 'missed', reason: 'no early commit' },
   }
   const stop = unsupported({ fault: 'stop', target: 'app', optional: true })
 
-  expect(findMissedFault([standing, stop])).toMatch(/^no fault fired; .*no signal$/)
+  expect(findMissedFault([lasting, stop])).toMatch(/^no fault fired; .*no signal$/)
 })
 
 it('passes without an unsupported fault only if that is optional and another has fired', () => {

@@ -17,8 +17,8 @@ const EXPECTATION = {
 it.each([
   [['rejected', 'rejected'], 'every record went'],
   [['out', 'rejected'], 'may not have recovered'],
-  [['rejected', 'out'], 'no doubt'],
-  [['out'], 'no doubt'],
+  [['rejected', 'out'], 'no detour'],
+  [['out'], 'no detour'],
 ])('outputs in %j give "%s"', (topics, text) => {
   const outputs = topics.map((topic, id) => item({ topic, partition: 0 }, id, id))
   const delivery = compareDelivery(
@@ -27,7 +27,7 @@ it.each([
     outputs,
   )
 
-  expect(findDetour([delivery]) ?? 'no doubt').toContain(text)
+  expect(findDetour([delivery]) ?? 'no detour').toContain(text)
 })
 
 it('lists an uncompared topic only if there are requests and comparisons', () => {

@@ -21,11 +21,11 @@ it.each<[string, string | null, object[], Partial<Rules>]>([
   ['a wrong final value', ENDED_EARLY, CONFIRMED, { targets: [AGGREGATE] }],
   ['a group that lags only after the final stop', null, [CONFIRMED, reading(0, 1)], {}],
   ['a commit during the final stop', null, [CONFIRMED, reading(0, 1), reading(1)], {}],
-])('a run with %s has the doubt: %s', (_, doubt, steps, changes) => {
+])('a run with %s is incomplete because: %s', (_, reason, steps, changes) => {
   const history = historyOf(1, [relay(0), ...steps], { isExhausted: true })
   const rules = { ...rulesOf(RELAY), ...changes }
 
-  expect(findIncomplete(history, rules, new HistoryFindings(history, rules))).toBe(doubt)
+  expect(findIncomplete(history, rules, new HistoryFindings(history, rules))).toBe(reason)
 })
 
 it('needs no commits for the input of a workload', () => {

@@ -66,7 +66,7 @@ it.each<[name: string, steps: object[], lines: string, options?: TimelineOptions
   ['no fault after the next reading', [FETCH, READING, restart(1)], 'fetch'],
   ['only the known culprit', [action('a', 1), FETCH, action('b', 2)], 'a, fetch', { culprit: 1 }],
   [
-    'every action of one firing',
+    'every action of one fault',
     [action('a', 1), action('b', 1), FETCH, action('c', 1, true), action('d', 1, true)],
     'a, b, fetch, c, d',
   ],
