@@ -6,13 +6,6 @@ const LISTED_FILES = 5
 const LISTED_SKIPS = 10
 const PROGRESS_WIDTH = 60
 
-declare module 'vitest' {
-  interface TaskMeta {
-    /** The CPU time of a file, if its project measures it. */
-    cpuMs?: number
-  }
-}
-
 /**
  * Prints a progress bar, every failure in full, and a summary whose last line is
  * `N passed, N failed, N skipped`. With TEST_TIMES=1, the summary has the time of every file.

@@ -40,6 +40,10 @@ declare module 'vitest' {
     /** Set by the npm scripts, and absent if vitest is run directly. */
     tiers?: readonly Tier[]
   }
+  interface TaskMeta {
+    /** The CPU time of a file, if its project measures it. */
+    cpuMs?: number
+  }
 }
 
 export function includesTest({ length }: Tier, tags: readonly string[]): boolean {

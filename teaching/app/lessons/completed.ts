@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { withStorage } from '../../../dashboard/app/index.ts'
+import { withStorage } from '../../../dashboard/app/state/storage.ts'
 
 /**
  * Adds `names` to the lessons or challenges that the viewer has completed, and returns all of them.

@@ -3,7 +3,7 @@ import type { Concept } from '../../../dashboard/model/index.ts'
 import { numberLessons, type CourseLesson } from '../../model/course.ts'
 import type { LessonState, LessonSummary } from '../../model/lesson-state.ts'
 import { stepOf, taughtConcepts } from '../../model/taught.ts'
-import { withStorage } from '../../../dashboard/app/index.ts'
+import { withStorage } from '../../../dashboard/app/state/storage.ts'
 import { useCompleted } from './completed.ts'
 
 const SHOWS_ALL_KEY = 'kafkette-shows-all'

@@ -1,8 +1,6 @@
 // A setup file that measures each test file's CPU time for the reporter.
 import { existsSync, readFileSync } from 'node:fs'
 import { afterAll } from 'vitest'
-// This declares `cpuMs`.
-import type {} from '../../../tools/tests/reporter.ts'
 
 const STAT = '/proc/self/stat'
 const MS_PER_TICK = 10
