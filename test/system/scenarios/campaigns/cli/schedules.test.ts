@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 
 const ROOT = fileURLToPath(new URL('../../../../..', import.meta.url))
-const SCHEDULE = 'test/system/scenarios/campaigns/cli/schedules/truncate-to-high-watermark.json'
+const SCHEDULE = 'test/sim/scenarios/schedules/truncate-to-high-watermark.json'
 
 function sim(...flags: string[]): { readonly status: number | null; readonly out: string } {
   const args = [
@@ -32,10 +32,7 @@ describe('a schedule file', { timeout: 240_000 }, () => {
 })
 
 it('explains that it is not a failure if brokers cannot start after the only voter was wiped', () => {
-  const { status, out } = sim(
-    '--replay',
-    'test/system/scenarios/campaigns/cli/schedules/only-voter-wiped.json',
-  )
+  const { status, out } = sim('--replay', 'test/sim/scenarios/schedules/only-voter-wiped.json')
   expect(out).toContain('The leader has lost committed records.')
   expect(out).toMatch(/\(L1\): n2 failed to start: .*\n +This is not a failure: /)
   expect(out).toMatch(/verdict: unavailable \(L1\), as the schedule says\n$/)
