@@ -35,7 +35,7 @@ export {
   type FaultRequest,
 } from './inject.ts'
 export { resolveTarget, type ClusterMetadata } from './resolve-target.ts'
-export { CONTROLLER, coordinatorOf, followerOf, leaderOf, otherController } from './selectors.ts'
+export { CONTROLLER, coordinatorOf, leaderOf } from './selectors.ts'
 export {
   fromPromise,
   launch,

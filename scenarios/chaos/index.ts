@@ -23,7 +23,7 @@ export {
   followerOf,
   leaderOf,
   otherController,
-} from '../../failures/faults/index.ts'
+} from '../../failures/faults/selectors.ts'
 export type { KafketteErrorCode } from '../../src/base/code-table.ts'
 export {
   compareRecords,

@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { DIST, ENTRY_POINTS, ROOT } from './manifest.ts'
+import { DIST, ENTRY_POINTS, isExternal, ROOT } from './manifest.ts'
 
 const TYPES = join(DIST, 'types')
 const RELATIVE_IMPORT = /(?:from |import ?\(?)['"](\.[^'"]*)\.[jt]s['"]/g
+const PACKAGE_IMPORT = /(?:from |import ?\(?)['"]([^.'"][^'"]*)['"]/g
 
 /**
  * Writes the declarations, unless the build has them. They are CommonJS, which both module systems
@@ -20,6 +21,7 @@ export function addDeclarations(): void {
     stdio: 'inherit',
   })
   removeUnreachable()
+  rejectBundledImports()
   for (const { path } of ENTRY_POINTS) {
     copyFileSync(join(TYPES, `${path}.d.ts`), join(TYPES, `${path}.d.mts`))
   }
@@ -36,5 +38,20 @@ function removeUnreachable(): void {
   }
   for (const file of globSync('**/*.d.ts', { cwd: TYPES })) {
     if (!reachable.has(join(TYPES, file))) rmSync(join(TYPES, file))
+  }
+}
+
+/** A user has no declarations for a library that the package bundles. */
+function rejectBundledImports(): void {
+  for (const file of globSync('**/*.d.ts', { cwd: TYPES })) {
+    const text = readFileSync(join(TYPES, file), 'utf8')
+
+    for (const [, specifier = ''] of text.matchAll(PACKAGE_IMPORT)) {
+      if (isExternal(specifier)) continue
+      throw new Error(
+        `The public types reach ${file}, which imports "${specifier}". Users do not have that ` +
+          'package. Import the public name from its own file instead of an index.ts.',
+      )
+    }
   }
 }
