@@ -4,11 +4,15 @@
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../../fixture/index.ts'
+import { WireError } from '../../../src/base/errors.ts'
+import { readBatchHeader } from '../../../src/wire/batch-header.ts'
+import { OutputTooLargeError } from '../../../src/wire/compression/index.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { produceApi } from '../../../src/wire/messages/00-produce.ts'
 import { metadataApi } from '../../../src/wire/messages/03-metadata.ts'
 import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
+import { digestBatch } from '../../../src/wire/record-digests.ts'
 import { encodeRequest } from '../../../src/wire/request.ts'
 import { until } from '../../../src/real/until.ts'
 import { neverRead, openIdle, sendAndClose } from '../../../tools/conformance/fuzz/bad-clients.ts'
@@ -24,30 +28,35 @@ const events: NodeEvent[] = []
 let cluster: Cluster
 let broker: Broker
 
-beforeAll(async () => {
+async function startWithTopics(requestLog: boolean): Promise<Cluster> {
   const onEvent = (event: NodeEvent): void => void events.push(event)
   const properties = { 'auto.create.topics.enable': 'false' }
-  cluster = await startCluster({ brokers: 1, properties, onEvent })
-  broker = cluster.broker(1)
+  const started = await startCluster({ brokers: 1, properties, onEvent, requestLog })
   const configs = [{ name: 'cleanup.policy', value: 'compact' }]
   const topics = [
     { name: 'plain', numPartitions: 1, replicationFactor: 1 },
     { name: 'compacted', numPartitions: 1, replicationFactor: 1, configs },
   ]
-  await ask(broker, createTopicsApi, 7, { timeoutMs: 5000, topics })
+  await ask(started.broker(1), createTopicsApi, 7, { timeoutMs: 5000, topics })
   await until({ what: 'leaders', timeoutMs: 5000 }, async () => {
-    const { topics: known } = await ask(broker, metadataApi, 12, { topics: null })
+    const { topics: known } = await ask(started.broker(1), metadataApi, 12, { topics: null })
     return known.length === 2 && known.every(({ partitions }) => partitions[0]?.leaderId === 1)
   })
+  return started
+}
+
+beforeAll(async () => {
+  cluster = await startWithTopics(true)
+  broker = cluster.broker(1)
 })
 
 afterAll(async () => {
   await cluster.stop()
 })
 
-async function produce(topic: string, records: Buffer): Promise<number> {
+async function produce(topic: string, records: Buffer, to = broker): Promise<number> {
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }]
-  const answer = await ask(broker, produceApi, 9, { acks: -1, timeoutMs: 5000, topicData })
+  const answer = await ask(to, produceApi, 9, { acks: -1, timeoutMs: 5000, topicData })
   return answer.responses[0]!.partitionResponses[0]!.errorCode
 }
 
@@ -73,10 +82,19 @@ describe('bad clients', () => {
   })
 
   it.each(bombs(Date.now()))('send a $codec batch that expands beyond all bounds', async (bomb) => {
-    const before = process.memoryUsage().rss
     expect(bomb.batch.length).toBeLessThan(1_048_576)
-    expect(await produce('compacted', bomb.batch)).toBe(bomb.expected)
+
+    // The request log decompresses the batch too. The memory of two passes would depend on whether
+    // the garbage collector runs between them, so each pass is checked by itself.
+    await using alone = await startWithTopics(false)
+    const before = process.memoryUsage().rss
+    expect(await produce('compacted', bomb.batch, alone.broker(1))).toBe(bomb.expected)
     expect(process.memoryUsage().rss - before).toBeLessThan(400 * 1024 * 1024)
+
+    const digest = () => digestBatch(readBatchHeader(bomb.batch, 0), bomb.batch, 0)
+    expect(digest).toThrow(bomb.codec === 'snappy' ? WireError : OutputTooLargeError)
+
+    expect(await produce('compacted', bomb.batch)).toBe(bomb.expected)
     await expectServed()
   })
 
