@@ -19,6 +19,11 @@ function likeKafkajs(kafka, consumerOptions, subscription) {
   }
 }
 
+/** @platformatic/kafka ends its stream if it retries a fetch from a broker that has been fenced. */
+function ignoreKilledBroker(error) {
+  if (!error.errors?.at(-1).message.startsWith('Cannot find broker with node id')) throw error
+}
+
 const CLIENTS = {
   kafkajs() {
     const { Kafka } = require('kafkajs')
@@ -43,8 +48,9 @@ const CLIENTS = {
     return {
       async producer() {
         const producer = new Producer(common())
+        // With the default of acks=1, a read could end before the record has been replicated.
         const send = (topic, value) =>
-          producer.send({ messages: [{ topic, value: Buffer.from(value) }] })
+          producer.send({ acks: -1, messages: [{ topic, value: Buffer.from(value) }] })
         return { send, close: () => producer.close() }
       },
       async consumer(groupId, topic, onValue) {
@@ -53,7 +59,7 @@ const CLIENTS = {
         const stream = await consumer.consume({ topics: [topic], ...from })
         const consuming = (async () => {
           for await (const { value } of stream) await onValue(String(value))
-        })()
+        })().catch(ignoreKilledBroker)
         return {
           async close() {
             await Promise.all([stream.close(), consuming])
