@@ -45,7 +45,7 @@ export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/lead
 export { BROKER_RESTRICTIONS, checkBrokerRestriction } from './config/restriction-checks.ts'
 export { listenerPlan, type ListenerPlan } from './config/listener-config.ts'
 export { writeBootstrapCheckpoint, type ScramCredential } from './storage/bootstrap-checkpoint.ts'
-export { METADATA_VERSION, METADATA_VERSION_LEVEL } from './metadata/features.ts'
+export { METADATA_VERSION } from './metadata/features.ts'
 export { logPathsOf } from './config/log-paths.ts'
 export { META_FILE, readMeta, writeMeta } from './storage/node-identity.ts'
 export {
@@ -69,7 +69,11 @@ export {
   selectedRelease,
   ZOOKEEPER_MODE_SETTING,
 } from './release/release.ts'
-export { defaultFeatures, highestLevelOf } from './release/release-features.ts'
+export {
+  defaultFeatures,
+  defaultMetadataLevel,
+  highestLevelOf,
+} from './release/release-features.ts'
 export {
   explainUnknownSetting,
   findReleaseWarning,

@@ -156,11 +156,11 @@ function validateUpdate(
 }
 
 /**
- * Kafka's tool includes kraft.version 1 in the levels of every release since 3.9. Rejecting it would
- * fail the whole request, so it is accepted without effect.
+ * Kafka's tool includes kraft.version in the levels of every release. Rejecting it would fail the
+ * whole request, so it is accepted without effect.
  */
 function isKRaftUpgrade({ config }: ControlContext, update: FeatureUpdate): boolean {
-  if (update.feature !== KRAFT_VERSION || update.maxVersionLevel !== 1) return false
+  if (update.feature !== KRAFT_VERSION || update.maxVersionLevel > 1) return false
 
   const { table } = releaseOf(config)
   return table === null || table.features[KRAFT_VERSION]?.max === 1

@@ -3,7 +3,7 @@
 import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import type { BrokerRegistration } from './cluster-image.ts'
-import { METADATA_VERSION, METADATA_VERSION_LEVEL } from './features.ts'
+import { isInitialMetadataLevel, METADATA_VERSION } from './features.ts'
 import type { MetadataImage } from './image.ts'
 import { recordOfPartition } from './partition-state.ts'
 
@@ -22,7 +22,7 @@ export function recordsOfImage(image: MetadataImage): readonly MetadataRecord[] 
     records.push(metadataRecord('FeatureLevelRecord', { name, featureLevel }))
 
     // A single record with the default level would not restore `hasExactFeatures`.
-    const isDefault = name === METADATA_VERSION && featureLevel === METADATA_VERSION_LEVEL
+    const isDefault = name === METADATA_VERSION && isInitialMetadataLevel(featureLevel)
     if (isDefault && image.hasExactFeatures) {
       records.push(metadataRecord('FeatureLevelRecord', { name, featureLevel }))
     }

@@ -14,7 +14,7 @@ import {
 import { AclsImage } from './acls-image.ts'
 import { ClientQuotasImage } from './client-quotas-image.ts'
 import { ConfigsImage, ResourceType, ZOOKEEPER_OFFSETS } from './configs-image.ts'
-import { METADATA_VERSION, METADATA_VERSION_LEVEL } from './features.ts'
+import { isInitialMetadataLevel, METADATA_VERSION } from './features.ts'
 import type { PartitionState } from './partition-state.ts'
 import { ScramImage } from './scram-image.ts'
 import { TopicsImage, type TopicImage } from './topics-image.ts'
@@ -253,7 +253,7 @@ export class MetadataImage {
 
   #setFeature(name: string, level: number): void {
     if (name === METADATA_VERSION) {
-      this.hasExactFeatures ||= level !== METADATA_VERSION_LEVEL || this.features.has(name)
+      this.hasExactFeatures ||= !isInitialMetadataLevel(level) || this.features.has(name)
     }
 
     if (level === 0) this.features.delete(name)

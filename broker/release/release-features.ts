@@ -1,12 +1,14 @@
-// A new cluster stores the feature levels of the default release. An older release limits them when
+// A new cluster stores the feature levels of Kafka 4.3 or later. An older release limits them when
 // they are read, so that a data directory opens under every release. Once metadata.version has been
 // chosen (`MetadataImage.hasExactFeatures`), the stored levels apply unchanged, as in Kafka.
 import type { Config } from '../../src/base/config-def.ts'
-import type { FeatureLevel } from '../../src/base/feature-levels.ts'
+import { defaultLevels, type FeatureLevel } from '../../src/base/feature-levels.ts'
 import type { SupportedFeature } from '../metadata/cluster-image.ts'
 import {
   ELIGIBLE_LEADER_REPLICAS_VERSION,
-  NEW_CLUSTER_FEATURES,
+  initialFeatures,
+  METADATA_VERSION_LEVEL,
+  OLDER_RELEASE_METADATA_LEVEL,
   SUPPORTED_FEATURES,
 } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -74,19 +76,25 @@ export function supportedFeatures({ table }: Release): readonly SupportedFeature
   })
 }
 
+/** The metadata.version that a new cluster stores. */
+export function defaultMetadataLevel(config: Config): number {
+  return clusterReleaseOf(config).isDefault ? METADATA_VERSION_LEVEL : OLDER_RELEASE_METADATA_LEVEL
+}
+
 /**
- * The levels that a new cluster stores, except metadata.version. A feature that the release lacks
- * is stored for a later release to use. That would be wrong for eligible leader replicas, which
- * follow the stored level because a stored ELR may be the only way to elect a leader.
+ * The levels that a new cluster stores. A feature that the release lacks is stored for a later
+ * release to use. That would be wrong for eligible leader replicas, which follow the stored level
+ * because a stored ELR may be the only way to elect a leader.
  */
 export function defaultFeatures(config: Config): ReadonlyMap<string, number> {
   const { table } = clusterReleaseOf(config)
-  if (table === null) return NEW_CLUSTER_FEATURES
 
-  const stored = [...NEW_CLUSTER_FEATURES].filter(([name]) => {
+  const stored = defaultLevels(defaultMetadataLevel(config)).filter(({ name }) => {
+    if (table === null) return true
+
     const { max = 0, initial = 0 } = table.features[name] ?? {}
     return initial > 0 || (max === 0 && name !== ELIGIBLE_LEADER_REPLICAS_VERSION)
   })
 
-  return new Map(stored)
+  return initialFeatures(new Map(stored.map(({ name, level }) => [name, level])))
 }

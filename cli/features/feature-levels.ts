@@ -48,7 +48,7 @@ export function featureDependencies({ name, level }: FeatureLevel): readonly str
   }
   const feature = FEATURES.find((each) => each.name === name)
   if (feature === undefined) throw new ToolError(`Unknown feature: ${name}`)
-  if (level < 0 || level > feature.highest) {
+  if (level < 0 || level > feature.since.length) {
     throw new ToolError(`No feature:${name} with feature level ${level}`)
   }
   const required = level === 0 ? undefined : feature.requires

@@ -12,8 +12,8 @@ import {
 import { isUuid } from '../../src/base/uuid.ts'
 import {
   defaultFeatures,
+  defaultMetadataLevel,
   highestLevelOf,
-  METADATA_VERSION_LEVEL,
   Release,
   selectedRelease,
   standaloneVoter,
@@ -78,7 +78,7 @@ export function chosenFeatures(
   const chosen = chosenMetadataLevel(config, flags, given.get(METADATA_VERSION))
   const levels = new Map([...initialLevels(config, chosen), ...given])
   levels.delete(KRAFT_VERSION)
-  if (chosen === METADATA_VERSION_LEVEL) return enabledOnly(levels)
+  if (chosen === defaultMetadataLevel(config)) return enabledOnly(levels)
 
   // No release limits the levels of such a cluster, so this node must support them.
   const release = selectedRelease(config.originals)
@@ -95,7 +95,7 @@ function enabledOnly(levels: ReadonlyMap<string, number>): ReadonlyMap<string, n
 }
 
 function initialLevels(config: Config, metadata: number): Iterable<readonly [string, number]> {
-  return metadata === METADATA_VERSION_LEVEL
+  return metadata === defaultMetadataLevel(config)
     ? defaultFeatures(config)
     : defaultLevels(metadata).map(({ name, level }) => [name, level])
 }
@@ -136,10 +136,10 @@ function chosenMetadataLevel(config: Config, flags: FormatFlags, given?: number)
   const highest = highestLevelOf(selectedRelease(config.originals), METADATA_VERSION)
   const names = METADATA_NAMES.filter((name) => {
     const level = metadataLevel(name)
-    return level <= highest || level === METADATA_VERSION_LEVEL
+    return level <= highest || level === defaultMetadataLevel(config)
   })
 
-  const release = flags.releaseVersion ?? metadataName(given ?? METADATA_VERSION_LEVEL)
+  const release = flags.releaseVersion ?? metadataName(given ?? defaultMetadataLevel(config))
   const level = metadataLevelAmong(names, release)
   if (given === undefined || given === level) return level
 

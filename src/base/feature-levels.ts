@@ -1,4 +1,4 @@
-// The feature levels of Apache Kafka's releases (KIP-778, KIP-1022), as of 4.3.1.
+// The feature levels of Apache Kafka's releases (KIP-778, KIP-1022), as of 4.4.0.
 
 export const METADATA_VERSION = 'metadata.version'
 /** Level 1 enables dynamic voters (KIP-853), which Kafkette lacks. */
@@ -6,36 +6,35 @@ export const KRAFT_VERSION = 'kraft.version'
 /** The lowest metadata.version that Kafka 4 supports. */
 export const FIRST_METADATA_LEVEL = 7
 /** The latest production level. The level after it is still in development. */
-export const NEWEST_METADATA_NAME = '4.3-IV0'
+export const NEWEST_METADATA_NAME = '4.4-IV2'
 
 /** The names of the metadata.version levels, starting at `FIRST_METADATA_LEVEL`. */
 export const METADATA_NAMES: readonly string[] = [
   ...['3.3-IV3', '3.4-IV0', '3.5-IV0', '3.5-IV1', '3.5-IV2', '3.6-IV0', '3.6-IV1', '3.6-IV2'],
   ...['3.7-IV0', '3.7-IV1', '3.7-IV2', '3.7-IV3', '3.7-IV4', '3.8-IV0', '3.9-IV0'],
   ...['4.0-IV0', '4.0-IV1', '4.0-IV2', '4.0-IV3', '4.1-IV0', '4.1-IV1', '4.2-IV0', '4.2-IV1'],
-  ...[NEWEST_METADATA_NAME, '4.4-IV0'],
+  ...['4.3-IV0', '4.4-IV0', '4.4-IV1', NEWEST_METADATA_NAME, '4.5-IV0'],
 ]
 
 /** The metadata.version levels that changed the format of a metadata record. */
-const FORMAT_CHANGES = [7, 8, 11, 13, 14, 15, 17, 23, 30]
+const FORMAT_CHANGES = [7, 8, 11, 13, 14, 15, 17, 23, 30, 32, 33]
 
 interface Feature {
   readonly name: string
-  readonly highest: number
-  /** The metadata.version from which a new cluster enables the highest level. */
-  readonly since: number
+  /** For each level from 1 on, the metadata.version from which a new cluster enables it. */
+  readonly since: readonly number[]
   /** The metadata.version that the feature depends on. */
   readonly requires?: number
 }
 
 /** Kafka's features other than metadata.version, including those that Kafkette does not support. */
 export const FEATURES: readonly Feature[] = [
-  { name: KRAFT_VERSION, highest: 1, since: 21 },
-  { name: 'transaction.version', highest: 2, since: 24 },
-  { name: 'group.version', highest: 1, since: 22 },
-  { name: 'eligible.leader.replicas.version', highest: 1, since: 26, requires: 23 },
-  { name: 'share.version', highest: 1, since: 28 },
-  { name: 'streams.version', highest: 1, since: 29 },
+  { name: KRAFT_VERSION, since: [21] },
+  { name: 'transaction.version', since: [24, 24] },
+  { name: 'group.version', since: [22] },
+  { name: 'eligible.leader.replicas.version', since: [26], requires: 23 },
+  { name: 'share.version', since: [28, 31] },
+  { name: 'streams.version', since: [29] },
 ]
 
 export interface FeatureLevel {
@@ -62,9 +61,9 @@ export function findMetadataLevel(release: string): number | null {
 
 /** The levels of a new cluster at this metadata.version, which comes first. */
 export function defaultLevels(metadataLevel: number): readonly FeatureLevel[] {
-  const others = FEATURES.map(({ name, highest, since }) => ({
+  const others = FEATURES.map(({ name, since }) => ({
     name,
-    level: metadataLevel >= since ? highest : 0,
+    level: since.filter((first) => metadataLevel >= first).length,
   }))
 
   return [{ name: METADATA_VERSION, level: metadataLevel }, ...others]

@@ -79,7 +79,7 @@ export class ApiWorld {
         brokerEpoch: id,
         endPoints: [{ name: listener, host: `b${id}`, port: 9000 + id, securityProtocol: 0 }],
         features: [
-          { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 },
+          { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 },
           { name: 'kraft.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
         ],
         rack: null,

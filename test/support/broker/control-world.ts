@@ -327,7 +327,7 @@ function registrationOf(
     clusterId: CLUSTER_ID,
     incarnationId: uuidOf(0x1c, brokerId),
     listeners: [{ name: 'PLAINTEXT', host: `broker-${brokerId}`, port: 9092, securityProtocol: 0 }],
-    features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }],
+    features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 }],
     rack: null,
     logDirs: [directoryOf(brokerId)],
     ...given,

@@ -300,7 +300,7 @@ describe('kafkette storage', () => {
     )
     expect(await format(file!)).toMatchObject({
       code: 0,
-      stdout: `Formatting metadata directory ${directory} with metadata.version 4.3-IV0.\n`,
+      stdout: `Formatting metadata directory ${directory} with metadata.version 4.4-IV2.\n`,
     })
     const meta = readFileSync(join(directory, 'meta.properties'), 'utf8')
     expect(meta).toMatch(
@@ -341,7 +341,7 @@ describe('kafkette storage', () => {
       { clientSoftwareName: 'test', clientSoftwareVersion: '1' },
     )
     const levels = finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel])
-    const chosen = { 'metadata.version': 30, 'transaction.version': 1 }
+    const chosen = { 'metadata.version': 33, 'transaction.version': 1 }
     expect(Object.fromEntries(levels)).toEqual({
       ...Object.fromEntries(NEW_CLUSTER_FEATURES),
       ...chosen,
@@ -396,7 +396,7 @@ describe('kafkette storage', () => {
       'streams.version=2 is not supported by this version, the highest is streams.version=1.',
     ],
     [['--release-version', '3.0'], "Unknown metadata.version '3.0'."],
-    [['--release-version', '4.4-IV0'], "Unknown metadata.version '4.4-IV0'."],
+    [['--release-version', '4.5-IV0'], "Unknown metadata.version '4.5-IV0'."],
     [['-r', '3.9', '-f', 'metadata.version=22'], 'Use --release-version instead of --feature'],
     [
       ['-r', '3.9', '-f', 'eligible.leader.replicas.version=1'],

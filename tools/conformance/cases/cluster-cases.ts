@@ -289,7 +289,7 @@ const CONTROLLER = {
   incarnationId: 'conformanceincarnatioA',
   zkMigrationReady: false,
   listeners: [{ name: 'CONTROLLER', host: 'localhost', port: 1, securityProtocol: 0 }],
-  features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }],
+  features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 }],
 }
 
 /** There are no variations, because a listener without a host crashes Kafka's active controller. */

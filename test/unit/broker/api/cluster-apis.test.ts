@@ -31,7 +31,7 @@ describe('ApiVersions', () => {
     expect(world.sendRequest(apiVersionsHandler, 4, SOFTWARE).supportedFeatures[0]).toEqual({
       name: 'metadata.version',
       minVersion: 7,
-      maxVersion: 30,
+      maxVersion: 33,
     })
   })
 

@@ -150,14 +150,14 @@ describe('BrokerRegistration', () => {
     const groups = { name: 'group.version', minSupportedVersion: 0, maxSupportedVersion: 1 }
     const features = {
       none: [],
-      old: [metadataVersion(7, 29), groups],
-      new: [metadataVersion(31, 40), groups],
-      withoutGroups: [metadataVersion(7, 30)],
+      old: [metadataVersion(7, 32), groups],
+      new: [metadataVersion(34, 40), groups],
+      withoutGroups: [metadataVersion(7, 33)],
     }
     for (const unfit of Object.values(features)) {
       expect(world.register(1, { features: unfit }).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
     }
-    expect(world.register(1, { features: [metadataVersion(7, 30), groups] }).errorCode).toBe(0)
+    expect(world.register(1, { features: [metadataVersion(7, 33), groups] }).errorCode).toBe(0)
   })
 
   it('rejects brokers that migrate from ZooKeeper', () => {

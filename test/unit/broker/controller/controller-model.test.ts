@@ -225,7 +225,7 @@ class Model {
       clusterId: 'a-cluster-id-of-22-cha',
       incarnationId: uuidOf(id, incarnation),
       listeners: [],
-      features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }],
+      features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 }],
       rack: id % 2 === 0 ? 'even' : 'odd',
       isMigratingZkBroker: false,
       logDirs: [uuidOf(0xd1, id)],

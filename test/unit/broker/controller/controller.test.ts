@@ -28,14 +28,14 @@ describe('activation', () => {
   it('writes the feature levels of a new cluster, and once only', () => {
     const world = new ControlWorld({ features: new Map([['group.version', 1]]) })
     expect(world.log.map(({ record }) => record)).toMatchObject([
-      { type: 'FeatureLevelRecord', data: { name: 'metadata.version', featureLevel: 30 } },
+      { type: 'FeatureLevelRecord', data: { name: 'metadata.version', featureLevel: 33 } },
       { type: 'FeatureLevelRecord', data: { name: 'group.version', featureLevel: 1 } },
     ])
     world.failOver()
     expect(world.log.slice(2).map(({ record }) => record.type)).toEqual(['NoOpRecord'])
     expect(world.image.features).toEqual(
       new Map([
-        ['metadata.version', 30],
+        ['metadata.version', 33],
         ['group.version', 1],
       ]),
     )
@@ -181,7 +181,7 @@ describe('responses', () => {
         clusterId: 'a-cluster-id-of-22-cha',
         incarnationId: 'AAAAAAAAAAAAAAAAAAAAbQ',
         listeners: [],
-        features: [{ name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 30 }],
+        features: [{ name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 33 }],
         rack: null,
         isMigratingZkBroker: false,
         logDirs: ['AAAAAAAAAAAAAAAAAAAB0w'],

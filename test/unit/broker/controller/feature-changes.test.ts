@@ -33,8 +33,8 @@ function level(feature: string, maxVersionLevel: number, upgradeType = UPGRADE) 
 describe('UpdateFeatures', () => {
   it.each([
     ['foo', 1, UPGRADE, 'Local controller 1 does not support this feature.'],
-    ['metadata.version', 99, UPGRADE, 'Local controller 1 only supports versions 7-30'],
-    ['metadata.version', 0, UNSAFE, 'Local controller 1 only supports versions 7-30'],
+    ['metadata.version', 99, UPGRADE, 'Local controller 1 only supports versions 7-33'],
+    ['metadata.version', 0, UNSAFE, 'Local controller 1 only supports versions 7-33'],
     ['metadata.version', -1, UNSAFE, 'A feature version cannot be less than 0.'],
     ['metadata.version', 30, 7, 'The controller does not support the given upgrade type.'],
     [
@@ -50,12 +50,12 @@ describe('UpdateFeatures', () => {
       errorCode: ErrorCode.INVALID_UPDATE_VERSION,
       errorMessage: `${PREFIX}Invalid update version ${wanted} for feature ${feature}. ${reason}`,
     })
-    expect(world.image.features.get('metadata.version')).toBe(30)
+    expect(world.image.features.get('metadata.version')).toBe(33)
   })
 
   it('rejects a safe or unsafe downgrade of metadata.version', () => {
     const world = new ControlWorld()
-    const start = `${PREFIX}Unsupported metadata.version downgrade from 30 to 22. `
+    const start = `${PREFIX}Unsupported metadata.version downgrade from 33 to 22. `
     expect(update(world, level('metadata.version', 22, SAFE)).errorMessage).toBe(
       `${start}Refusing to perform the requested downgrade because it might delete metadata information.`,
     )
@@ -110,13 +110,21 @@ describe('UpdateFeatures', () => {
     expect(now()).toBe(1)
   })
 
+  it.each([UPGRADE, SAFE])('accepts kraft.version 0 by type %i, and writes nothing', (type) => {
+    const world = new ControlWorld()
+    const before = world.log.length
+
+    expect(update(world, level('kraft.version', 0, type)).errorCode).toBe(ErrorCode.NONE)
+    expect(world.log.length).toBe(before)
+  })
+
   it('has a result per feature up to version 1, and none on failure', () => {
     const world = new ControlWorld()
-    expect(update(world, level('metadata.version', 30), 1).results).toEqual([
+    expect(update(world, level('metadata.version', 33), 1).results).toEqual([
       { feature: 'metadata.version', errorCode: ErrorCode.NONE, errorMessage: 'NONE' },
     ])
     const featureUpdates = [
-      { feature: 'metadata.version', maxVersionLevel: 30 },
+      { feature: 'metadata.version', maxVersionLevel: 33 },
       { feature: 'foo', maxVersionLevel: 1 },
     ]
     expect(update(world, { featureUpdates }, 1).results).toBeUndefined()
@@ -211,6 +219,9 @@ describe('UpdateFeatures during an upgrade from 3.9', () => {
     [29, 23, 23],
     [29, 22, 29],
     [30, 29, 30],
+    [31, 30, 30],
+    [32, 31, 32],
+    [33, 32, 33],
   ])('downgrades metadata.version from %i to %i only without loss', (from, to, expected) => {
     const world = worldAt(from)
 

@@ -8,7 +8,7 @@ import type { MetadataRecord } from '../../../../src/wire/records/metadata.ts'
 import { contentOf, uuidOf } from '../../../support/broker/control-world.ts'
 
 const HOST = { name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 0 }
-const FEATURE = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }
+const FEATURE = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 }
 
 function topicRecords(number: number, partitionEpoch = 0): readonly MetadataRecord[] {
   const topicId = uuidOf(0x70, number)

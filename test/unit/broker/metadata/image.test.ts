@@ -19,7 +19,7 @@ function registerBroker(brokerId: number, brokerEpoch: number): MetadataRecord {
     brokerEpoch,
     incarnationId: uuidOf(0x1c, brokerEpoch),
     endPoints: [{ name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 0 }],
-    features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }],
+    features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 }],
     rack: 'r1',
     logDirs: [uuidOf(0xd1, brokerId)],
   })
@@ -55,7 +55,7 @@ describe('MetadataImage', () => {
       isInControlledShutdown: false,
       rack: 'r1',
       listeners: [{ name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 0 }],
-      features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }],
+      features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 }],
       logDirs: [uuidOf(0xd1, 7)],
       cordonedLogDirs: [],
       registrationOffset: 41,

@@ -94,7 +94,7 @@ describe('the bootstrap checkpoint', () => {
       ['eligible.leader.replicas.version', 1],
       ['transaction.version', 2],
       ['group.version', 1],
-      ['share.version', 1],
+      ['share.version', 2],
       ['streams.version', 1],
     ])
     const formatted = new Map([

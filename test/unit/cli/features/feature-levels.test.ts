@@ -16,7 +16,8 @@ describe('levels of features', () => {
       7, 17, 19, 28, 29,
     ])
     expect(metadataLevel('3.9.1')).toBe(21)
-    expect(() => metadataLevel('4.4')).toThrow(/^Unknown metadata\.version '4\.4'\. Supported/)
+    expect(metadataLevel('4.4')).toBe(33)
+    expect(() => metadataLevel('4.5')).toThrow(/^Unknown metadata\.version '4\.5'\. Supported/)
   })
 
   it('match the defaults of a release', () => {
@@ -25,6 +26,8 @@ describe('levels of features', () => {
       'kraft.version=1',
       'transaction.version=2',
     ])
+    expect(versionMapping('4.3')).toContain('share.version=1')
+    expect(versionMapping('4.4-IV0')).toContain('share.version=2')
   })
 
   it("include every level that Kafkette's nodes support", () => {
@@ -39,7 +42,7 @@ describe('levels of features', () => {
     expect(of('group.version=1')).toEqual(['group.version=1 has no dependencies.'])
     expect(of('eligible.leader.replicas.version=1')[1]).toBe('    metadata.version=23 (4.0-IV1)')
     expect(() => of('nope=1')).toThrow('Unknown feature: nope')
-    expect(() => of('share.version=2')).toThrow('No feature:share.version with feature level 2')
+    expect(() => of('share.version=3')).toThrow('No feature:share.version with feature level 3')
     expect(() => of('share.version')).toThrow('equals sign not found.')
   })
 })
