@@ -2,6 +2,7 @@
 // and different bytes would change a simulation's trace.
 import { gzip as deflate, Inflate } from 'pako3'
 import { ConfigError, WireError } from '../../base/errors.ts'
+import { readGzipMembers } from './gzip-members.ts'
 import type { DecompressedOutput } from './output.ts'
 
 export const [compressSnappy, decompressSnappy] = [reject('snappy'), reject('snappy')]
@@ -14,10 +15,17 @@ export function gzip(bytes: Buffer, level = -1): Buffer {
 }
 
 export function gunzip(bytes: Buffer, output: DecompressedOutput): void {
-  const inflate = new Inflate()
+  readGzipMembers(bytes, output, inflateRaw)
+}
+
+function inflateRaw(bytes: Buffer, output: DecompressedOutput): number {
+  let stream = { next_in: 0 }
+  const inflate = new Inflate({ raw: true })
+  inflate.onStart = (started) => (stream = started)
   inflate.onData = (chunk) => output.append(chunk)
   inflate.push(bytes, true)
   if (inflate.err !== 0) throw new WireError(`cannot decompress gzip data: ${inflate.msg}`)
+  return stream.next_in
 }
 
 function reject(codec: string): () => never {

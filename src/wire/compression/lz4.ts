@@ -11,6 +11,7 @@ const MAGIC_BYTES = 4
 const WORD_BYTES = 4
 const CONTENT_SIZE_BYTES = 8
 const CONTENT_SIZE_BIT = 0x08
+const CONTENT_CHECKSUM_BIT = 0x04
 const UNCOMPRESSED_BIT = 0x8000_0000
 /** Indexed by the block size ID in the frame header. */
 const BLOCK_BYTES_MAX: Readonly<Record<number, number>> = {
@@ -23,6 +24,7 @@ const BLOCK_BYTES_MAX: Readonly<Record<number, number>> = {
 interface FrameHeader {
   readonly blockBytesMax: number
   readonly hasBlockChecksum: boolean
+  readonly hasContentChecksum: boolean
   /** The position of the first block. */
   readonly blocksAt: number
 }
@@ -45,7 +47,8 @@ export function withLz4Checksum(frame: Buffer, kind: 'standard' | 'broken'): Buf
 
 /**
  * Reads one frame. As in Kafka, blocks must be independent, header and block checksums are
- * verified, and the content checksum is ignored.
+ * verified, and the value of the content checksum is ignored. The first block without content ends
+ * the frame, and the bytes after the frame are ignored.
  */
 export function decompressLz4(bytes: Buffer, output: DecompressedOutput): void {
   const header = readFrameHeader(bytes)
@@ -53,10 +56,15 @@ export function decompressLz4(bytes: Buffer, output: DecompressedOutput): void {
   for (;;) {
     const word = bytes.readUInt32LE(position)
     position += WORD_BYTES
-    if (word === 0) return
 
     const isCompressed = word < UNCOMPRESSED_BIT
     const size = isCompressed ? word : word - UNCOMPRESSED_BIT
+    if (size === 0) {
+      if (header.hasContentChecksum && position + WORD_BYTES > bytes.length) {
+        throw new WireError('lz4 content checksum is truncated')
+      }
+      return
+    }
     if (size > header.blockBytesMax || size > bytes.length - position) {
       throw new WireError(`lz4 block size ${size} exceeds the frame or its block size limit`)
     }
@@ -70,8 +78,10 @@ export function decompressLz4(bytes: Buffer, output: DecompressedOutput): void {
       position += WORD_BYTES
     }
 
+    const start = output.length
     if (isCompressed) decompressLz4Block(block, header.blockBytesMax, output)
     else output.append(block)
+    if (output.length === start) return
   }
 }
 
@@ -92,5 +102,10 @@ function readFrameHeader(bytes: Buffer): FrameHeader {
   if (bytes.readUInt8(checksumAt) !== checksum) {
     throw new WireError('lz4 frame header checksum mismatch')
   }
-  return { blockBytesMax, hasBlockChecksum: (flags & 0x10) !== 0, blocksAt: checksumAt + 1 }
+  return {
+    blockBytesMax,
+    hasBlockChecksum: (flags & 0x10) !== 0,
+    hasContentChecksum: (flags & CONTENT_CHECKSUM_BIT) !== 0,
+    blocksAt: checksumAt + 1,
+  }
 }

@@ -36,11 +36,18 @@ function isXerial(bytes: Buffer, position: number): boolean {
   return bytes.compare(XERIAL_HEADER, 0, XERIAL_MAGIC_BYTES, position, magicEnd) === 0
 }
 
+/** Like snappy-java, ignores a truncated block size, and the version in the first header. */
 function decompressXerial(bytes: Buffer, output: DecompressedOutput): void {
   const reader = new Reader(bytes)
-  while (reader.remaining > 0) {
-    if (isXerial(bytes, reader.position)) reader.advance(XERIAL_HEADER.length)
-    else decompressBlock(reader.sizedBytes(), output)
+  reader.advance(XERIAL_HEADER.length)
+  while (reader.remaining >= SIZE_BYTES) {
+    if (!isXerial(bytes, reader.position)) {
+      decompressBlock(reader.sizedBytes(), output)
+      continue
+    }
+
+    const version = bytes.readInt32BE(reader.advance(XERIAL_HEADER.length) + XERIAL_MAGIC_BYTES)
+    if (version < 1) throw new WireError(`unsupported snappy stream version ${version}`)
   }
 }
 

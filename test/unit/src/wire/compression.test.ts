@@ -1,5 +1,5 @@
 import type { CodecId } from '../../../../src/wire/record-batch.ts'
-import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
+import { deflateSync, gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { compressSync as snappyBlock } from 'snappy'
 import { describe, expect, it } from 'vitest'
@@ -10,6 +10,8 @@ import {
   decompressBorrowed,
   OutputTooLargeError,
 } from '../../../../src/wire/compression/index.ts'
+import { gunzip as gunzipInBrowser } from '../../../../src/wire/compression/libraries.browser.ts'
+import { DecompressedOutput } from '../../../../src/wire/compression/output.ts'
 import { xxhash32 } from '../../../../src/base/xxhash.ts'
 import { valueOrWireError } from '../../../support/client/wire-arbitraries.ts'
 
@@ -140,7 +142,8 @@ describe.each(CODECS)('codec %i', (codec) => {
 })
 
 describe.each([
-  ['gzip', GZIP, gunzipSync],
+  // Java ignores the reserved flags, which zlib rejects.
+  ['gzip', GZIP, (bytes: Buffer) => gunzipSync(Buffer.from(bytes).fill(bytes[3]! & 0x1f, 3, 4))],
   ['zstd', ZSTD, zstdDecompressSync],
 ] as const)('the reused context of %s', (_, codec, decompressSync) => {
   it('accepts only what a new context accepts, with the same bytes', async () => {
@@ -305,5 +308,94 @@ describe('gzip', () => {
   it('does not inflate a small bomb', () => {
     const bomb = compress(GZIP, Buffer.alloc(20_000_000))
     expect(() => decompress(GZIP, bomb, 1_000_000)).toThrow(WireError)
+  })
+})
+
+// The expected results are those of Apache Kafka 4.4.0 on Java 25. Null means a rejection.
+describe('the end of a stream', () => {
+  const hex = (text: string): Buffer => Buffer.from(text, 'hex')
+  const one = Buffer.from('one')
+  const two = Buffer.from('two')
+  const empty = Buffer.alloc(0)
+  type Ending = readonly [name: string, parts: readonly Buffer[], expected: string | null]
+
+  /** A gzip member with other flags, and the header fields that they announce. */
+  function member(content: Buffer, flags: number, fields = ''): Buffer {
+    const plain = gzipSync(content)
+    return Buffer.concat([
+      hex('1f8b08'),
+      Buffer.of(flags),
+      Buffer.alloc(6),
+      hex(fields),
+      plain.subarray(10),
+    ])
+  }
+
+  const GZIP_ENDINGS: readonly Ending[] = [
+    ['a newline', [gzipSync(one), Buffer.from('\n')], 'one'],
+    ['a zero before another member', [gzipSync(one), hex('00'), gzipSync(two)], 'one'],
+    ['an empty member', [gzipSync(one), gzipSync(empty), gzipSync(two)], 'onetwo'],
+    ['a truncated header', [gzipSync(one), gzipSync(two).subarray(0, 9)], 'one'],
+    ['an unterminated name', [gzipSync(one), member(two, 0x08, '61').subarray(0, 11)], 'one'],
+    ['a wrong header checksum', [gzipSync(one), member(two, 0x02, '0000')], 'one'],
+    ['a header checksum', [gzipSync(one), member(two, 0x02, '1d26')], 'onetwo'],
+    ['optional fields', [gzipSync(one), member(two, 0x1c, '0200414261006200')], 'onetwo'],
+    ['reserved flags', [member(one, 0xe0)], 'one'],
+    ['a header without a body', [gzipSync(one), gzipSync(two).subarray(0, 10)], null],
+    ['a truncated trailer', [gzipSync(one), gzipSync(two).subarray(0, -1)], null],
+    ['a wrong checksum', [gzipSync(one).subarray(0, -8), hex('0000000003000000')], null],
+    ['a wrong size', [gzipSync(one).subarray(0, -4), hex('04000000')], null],
+    ["zlib's framing", [deflateSync(one)], null],
+  ]
+
+  it.each(GZIP_ENDINGS)('gzip with %s', (_, parts, expected) => {
+    const bytes = Buffer.concat(parts)
+    expect(tryDecompress(GZIP, bytes)?.toString() ?? null).toBe(expected)
+
+    const output = new DecompressedOutput('gzip', 100)
+    const inBrowser = (): string => {
+      gunzipInBrowser(bytes, output)
+      return output.take().toString()
+    }
+    if (expected === null) expect(inBrowser).toThrow(WireError)
+    else expect(inBrowser()).toBe(expected)
+  })
+
+  const versionZero = hex('82534e41505059000000000000000000')
+  it.each<Ending>([
+    ['three more bytes', [compress(SNAPPY, one), hex('0a0a0a')], 'one'],
+    ['four more bytes', [compress(SNAPPY, one), hex('00000000')], null],
+    ['an empty block', [compress(SNAPPY, one), hex('0000000100')], 'one'],
+    ['a truncated header', [compress(SNAPPY, one), versionZero.subarray(0, 12)], null],
+    ['version 0 in the first header', [versionZero, compress(SNAPPY, one).subarray(16)], 'one'],
+    ['version 0 in a later header', [compress(SNAPPY, one), versionZero], null],
+    ['a byte after a raw block', [snappyBlock(one), hex('00')], null],
+  ])('snappy with %s', (_, parts, expected) => {
+    expect(tryDecompress(SNAPPY, Buffer.concat(parts))?.toString() ?? null).toBe(expected)
+  })
+
+  const unended = lz4Frame([one]).subarray(0, -4)
+  it.each<Ending>([
+    ['a second frame', [lz4Frame([one]), lz4Frame([two])], 'one'],
+    ['an empty stored block', [lz4Frame([one, empty, two])], 'one'],
+    ['an empty compressed block', [unended, hex('0100000000'), two], 'one'],
+    ['no end mark', [unended], null],
+    ['a truncated content checksum', [lz4Frame([one], { flags: 0x64 }), hex('000000')], null],
+    ['a skippable frame first', [hex('502a4d1800000000'), lz4Frame([one])], null],
+  ])('lz4 with %s', (_, parts, expected) => {
+    expect(tryDecompress(LZ4, Buffer.concat(parts))?.toString() ?? null).toBe(expected)
+  })
+
+  const frame = zstdCompressSync(one)
+  const longSkippable = Buffer.concat([hex('502a4d1800000300'), Buffer.alloc(0x2_8000)])
+  it.each<Ending>([
+    ['a truncated first frame', [frame.subarray(0, -1)], null],
+    ['the start of a magic number', [frame, frame.subarray(0, 3)], 'one'],
+    ['a newline', [frame, Buffer.from('\n')], null],
+    ['a truncated second frame', [frame, zstdCompressSync(two).subarray(0, -1)], 'onetw'],
+    ['a truncated skippable frame', [frame, longSkippable.subarray(0, 100)], 'one'],
+    ['a truncation long after the last frame', [frame, longSkippable], null],
+  ])('zstd with %s', (_, parts, expected) => {
+    expect(tryDecompress(ZSTD, Buffer.concat(parts))?.toString() ?? null).toBe(expected)
   })
 })
