@@ -7,6 +7,7 @@ import {
 } from '../src/base/properties-text.ts'
 import type { Properties } from '../src/client/index.ts'
 import { resolveSettings } from '../src/real/config-providers.ts'
+import { readTextWith } from '../src/real/input-file.ts'
 import { option, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
 import type { ToolConnection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
@@ -48,7 +49,7 @@ export function readLiteralProperties(path: string): Properties {
 
 function readToolFile(path: string): string {
   try {
-    return decodeConfigText(toolHost().readFile(path))
+    return readTextWith(toolHost().readFile, path)
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code
     if (code === 'ENOENT') throw new ToolError(path, 'java.nio.file.NoSuchFileException')
@@ -80,12 +81,13 @@ export function nodesOf(options: ParsedOptions): ToolConnection {
 /** Reads `--command-config` for a command that Kafka does not have. Throws `ConfigError`. */
 export function readCommandConfig(path: string | undefined): Properties {
   if (path === undefined) return {}
+  let text: string
   try {
-    return parseClientFile(readTextFile(path))
+    text = readTextWith(toolHost().readFile, path)
   } catch (error) {
-    if (!(error instanceof ToolError)) throw error
-    throw new ConfigError(`cannot read --command-config: ${messageOf(error.cause)}`)
+    throw new ConfigError(`cannot read --command-config: ${messageOf(error)}`)
   }
+  return parseClientFile(text)
 }
 
 /** Strips any byte order mark. Throws `ToolError` with Kafka's message. */

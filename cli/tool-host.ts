@@ -4,6 +4,7 @@ import type { RequestOptions } from 'node:http'
 import type { Readable, Writable } from 'node:stream'
 import type { ClientPorts, Properties } from '../src/client/index.ts'
 import type { ProviderSources } from '../src/real/config-providers.ts'
+import { readFileStart } from '../src/real/input-file.ts'
 import { printWarning } from './print-problem.ts'
 import { listenForShutdown, type StopRequest } from './shutdown.ts'
 
@@ -13,7 +14,8 @@ import { listenForShutdown, type StopRequest } from './shutdown.ts'
  */
 export interface ToolHost {
   readonly env: Readonly<Record<string, string | undefined>>
-  readonly readFile: (path: string) => Buffer
+  /** With `count`, the result may end after that many bytes. */
+  readonly readFile: (path: string, count?: number) => Buffer
   readonly exists: (path: string) => boolean
   readonly stdin: Readable & { readonly isTTY?: boolean }
   readonly stdout: Writable & { readonly isTTY?: boolean }
@@ -29,7 +31,7 @@ export interface ToolHost {
 
 const THIS_PROCESS: ToolHost = {
   env: process.env,
-  readFile: (path) => readFileSync(path),
+  readFile: (path, count) => (count === undefined ? readFileSync(path) : readFileStart(path, count)),
   exists: existsSync,
   get stdin() {
     return process.stdin

@@ -14,6 +14,7 @@ import {
 } from '../../containers/programs/index.ts'
 import { decodeConfigText, parsePropertiesText } from '../../src/base/properties-text.ts'
 import type { Properties } from '../../src/client/index.ts'
+import { readTextWith } from '../../src/real/input-file.ts'
 import { withToolHost, type ToolHost } from '../tool-host.ts'
 
 const JVM_VARIABLES = ['KAFKA_OPTS', 'SCHEMA_REGISTRY_OPTS', 'JAVA_TOOL_OPTIONS']
@@ -64,7 +65,7 @@ export function inContainer<T>(
       providerSources: {
         env: call.env,
         exists: (path) => exists(call, path),
-        readProperties: (path) => parsePropertiesText(decodeConfigText(readFile(path))),
+        readProperties: (path) => parsePropertiesText(readTextWith(readFile, path)),
         readDirectory: (path, keys) => readDirectory(call, path, keys ?? []),
       },
       ports,

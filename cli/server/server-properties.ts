@@ -10,7 +10,7 @@ import {
 import { parsePropertyEntries, type PropertyEntry } from '../../src/base/properties-text.ts'
 import { rejectZooKeeperMode } from '../../fixture/internal.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { readConfigText } from '../../src/real/properties-file.ts'
+import { readLimitedText } from '../../src/real/input-file.ts'
 import { ownService, printNotes } from '../own-service.ts'
 import { warnOfUnreadVariables } from '../unread-variables.ts'
 import type { Warn } from './kafka-variables.ts'
@@ -58,7 +58,7 @@ export async function loadServerSettings(
   const own = translateBroker(
     { ...definition, runsCommand },
     {
-      file: file === null ? undefined : parsePropertyEntries(readConfigText(file)),
+      file: file === null ? undefined : parsePropertyEntries(readLimitedText(file)),
       overrides: overrides.map(parseOverride),
       readsMounts: container !== null,
     },

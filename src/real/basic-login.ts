@@ -1,6 +1,7 @@
 // HTTP basic authentication, with users from the password file of a JAAS login configuration.
 import { ConfigError } from '../base/errors.ts'
-import { readConfigText, readPropertiesFile } from './properties-file.ts'
+import { readLimitedText } from './input-file.ts'
+import { readPropertiesFile } from './properties-file.ts'
 
 const STRING_OR_COMMENT = /("[^"\n]*")|\/\/.*|\/\*[^]*?(?:\*\/|$)/g
 const ENTRY = /([\w.$-]+)\s*\{([^}]*)\}/g
@@ -24,7 +25,7 @@ export function readPasswordFile(
       `${feature} needs a login configuration: set ${variable} to -Djava.security.auth.login.config=FILE`,
     )
   }
-  const entries = [...readConfigText(path).replaceAll(STRING_OR_COMMENT, '$1').matchAll(ENTRY)]
+  const entries = [...readLimitedText(path).replaceAll(STRING_OR_COMMENT, '$1').matchAll(ENTRY)]
   const [, , body = ''] = entries.find(([, name]) => name === entry) ?? []
   const [, options = ''] = MODULE.exec(body) ?? []
   const [, file] = FILE_OPTION.exec(options) ?? []

@@ -10,7 +10,8 @@ import { invalidValue } from '../base/config-value.ts'
 import { ConfigError, messageOf } from '../base/errors.ts'
 import { JavaPattern } from '../base/patterns/java-pattern.ts'
 import { catchPatternError, PatternError } from '../base/patterns/pattern-error.ts'
-import { readConfigText, readPropertiesFile } from './properties-file.ts'
+import { readLimitedText } from './input-file.ts'
+import { readPropertiesFile } from './properties-file.ts'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -144,7 +145,7 @@ function readFiles(directory: string, keys: readonly string[] | null): Propertie
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return {}
   const names = readdirSync(directory).filter((name) => keys?.includes(name) ?? true)
   const files = names.filter((name) => statSync(join(directory, name)).isFile())
-  return Object.fromEntries(files.map((name) => [name, readConfigText(join(directory, name))]))
+  return Object.fromEntries(files.map((name) => [name, readLimitedText(join(directory, name))]))
 }
 
 function variableReader(allowlist: string | undefined, sources = LOCAL_SOURCES): ReadValues {

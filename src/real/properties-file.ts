@@ -1,15 +1,13 @@
-import { readFileSync } from 'node:fs'
-import { ConfigError, messageOf } from '../base/errors.ts'
 import {
   parsePropertiesText,
-  decodeConfigText,
   parsePropertyEntries,
 } from '../base/properties-text.ts'
 import { mergeSettings, type Restriction } from '../base/restrictions.ts'
+import { readLimitedText } from './input-file.ts'
 
-/** Reads a Java properties file. Throws `ConfigError` if the file cannot be read. */
+/** Reads a Java properties file of at most 1 MiB. Throws `ConfigError`. */
 export function readPropertiesFile(path: string): Readonly<Record<string, string>> {
-  return parsePropertiesText(readConfigText(path))
+  return parsePropertiesText(readLimitedText(path))
 }
 
 /** Reads a server's properties file with the checks of `mergeSettings`. Throws `ConfigError`. */
@@ -18,14 +16,5 @@ export function readSettingsFile(
   restrictions: readonly Restriction[],
   warn: (message: string) => void,
 ): Readonly<Record<string, string>> {
-  return mergeSettings(parsePropertyEntries(readConfigText(path)), restrictions, warn)
-}
-
-/** Reads and decodes a configuration file. Throws `ConfigError` if the file cannot be read. */
-export function readConfigText(path: string): string {
-  try {
-    return decodeConfigText(readFileSync(path))
-  } catch (error) {
-    throw new ConfigError(`cannot read ${path}: ${messageOf(error)}`)
-  }
+  return mergeSettings(parsePropertyEntries(readLimitedText(path)), restrictions, warn)
 }

@@ -4,7 +4,6 @@ import { ConfigFileError } from '../../base/config-file-error.ts'
 import { ConfigError } from '../../base/errors.ts'
 import { indexLines } from '../../base/line-index.ts'
 import { readLimitedText } from '../input-file.ts'
-import { readConfigText } from '../properties-file.ts'
 import type { ConnectorDefinition, ConnectorFile, FileProblem } from './definitions.ts'
 import { readDocuments } from './document-reader.ts'
 import { overriddenProblem } from './entry.ts'
@@ -20,7 +19,9 @@ export async function readConnectorFile(
   path: string,
   warn: (message: string) => void,
 ): Promise<ConnectorFile> {
-  const file = await parse(path, readConfigText(path), normalizeNumber)
+  // A file of Kubernetes manifests may hold many other resources.
+  const maxMib = /\.(?:json|ya?ml)$/i.test(path) ? 16 : 1
+  const file = await parse(path, readLimitedText(path, path, maxMib), normalizeNumber)
   const all = [...file.connectors, ...file.workers]
   for (const { worker } of file.mirrorMakers) {
     warn(
