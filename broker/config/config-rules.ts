@@ -10,6 +10,7 @@ import {
   type ConfigDefs,
 } from './config.ts'
 import { describeTopic } from './config-description.ts'
+import { validateTieredTopic } from './tiered-storage.ts'
 import type { ConfigProblem, ConfigRules } from '../controller/control-context.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 
@@ -35,9 +36,12 @@ export function configRules(config: Config, sources: BrokerConfigSources): Confi
       // A value that was stored under another release must not block a change to other configs.
       const changed = new Map([...values].filter(([name, value]) => stored?.get(name) !== value))
 
-      return (
+      const problem =
         validateKeys(defs, resourceType, changed) ?? validateResource(config, resourceType, values)
-      )
+      if (problem !== null || resourceType !== ResourceType.TOPIC) return problem
+
+      const message = validateTieredTopic(values, stored, sources)
+      return message === null ? null : invalidConfig(message)
     },
     listDefault: (resourceType, name) => {
       const key = defOf(defs, resourceType)?.keys.get(name)
@@ -122,11 +126,7 @@ function validateTopic(config: Config, values: Values): ConfigProblem | null {
       `conflict topic config setting min.compaction.lag.ms (${minLag}) > max.compaction.lag.ms (${maxLag})`,
     )
   }
-  const isTiered = values.get('remote.storage.enable')?.trim().toLowerCase() === 'true'
-  if (!isTiered) return null
-  return invalidConfig(
-    'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',
-  )
+  return null
 }
 
 /** Enforces the broker's bounds, such as `group.consumer.min.session.timeout.ms`. */

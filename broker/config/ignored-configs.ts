@@ -1,4 +1,4 @@
-import { findUnsupported } from '../../src/base/setting-support.ts'
+import { findUnsupported, isCoveredByFeature } from '../../src/base/setting-support.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
@@ -60,7 +60,9 @@ export class IgnoredConfigs {
     const isOwn =
       resourceName === '' || Number(resourceName) === Number(this.#properties['node.id'])
     if (scope === 'broker' && !isOwn) return
-    for (const [name, text] of image.configs.of(resourceType, resourceName)) {
+    const values = image.configs.of(resourceType, resourceName)
+    for (const [name, text] of values) {
+      if (isCoveredByFeature(scope, name, (each) => values.get(each))) continue
       const reason =
         scope === 'broker'
           ? this.#brokerReason(name, text)

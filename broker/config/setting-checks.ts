@@ -3,7 +3,7 @@ import { validateText, type ConfigDef } from '../../src/base/config-def.ts'
 import { isProviderSetting } from '../../src/base/config-references.ts'
 import { trimValue } from '../../src/base/config-value.ts'
 import { nearestName } from '../../src/base/nearest-name.ts'
-import { findUnsupported, listedNames } from '../../src/base/setting-support.ts'
+import { findUnsupported, isCoveredByFeature, listedNames } from '../../src/base/setting-support.ts'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -86,6 +86,7 @@ export class SettingChecks {
     }
     const missing = missingFor(name, text, properties)
     if (missing !== null) return `${name} has no effect without ${missing}.`
+    if (isCoveredByFeature('broker', name, (each) => properties[each])) return null
     const unsupported = findUnsupported('broker', { name, base, text }, this.#def.keys.get(base))
     return unsupported?.message ?? null
   }

@@ -56,6 +56,16 @@ export function findUnsupported(
   return { message: `${name} is not supported${outcome}. ${row.reason}`, isRejected }
 }
 
+/** Whether the warning about the setting that enables a feature also covers this setting. */
+export function isCoveredByFeature(
+  scope: SettingScope,
+  name: string,
+  valueOf: (name: string) => string | undefined,
+): boolean {
+  const enabling = settingRowOf(scope, name)?.enabledBy ?? name
+  return enabling !== name && trimValue(valueOf(enabling) ?? '').toLowerCase() === 'true'
+}
+
 export function isDefaultValue(key: ConfigKey | undefined, text: string): boolean {
   if (key === undefined || key.defaultValue === null) return false
   const parsed = parseConfigValue(key.type, text)

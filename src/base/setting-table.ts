@@ -13,6 +13,8 @@ export interface SettingRow {
   readonly isRejected?: true
   /** Values other than the default that already describe Kafkette's behaviour. */
   readonly accepted?: readonly string[]
+  /** The setting that enables the feature. If it is true, its warning covers the whole row. */
+  readonly enabledBy?: string
 }
 
 /**
@@ -338,14 +340,17 @@ export const SETTING_TABLE: readonly SettingRow[] = [
   {
     scopes: ['broker'],
     support: 'unsupported',
-    reason: 'Tiered storage is not implemented.',
+    reason: 'Tiered storage is not implemented, so all data stays local.',
     names: 'follower.fetch.last.tiered.offset.enable log.local.retention.* log.remote.* remote.*',
+    enabledBy: 'remote.log.storage.system.enable',
   },
   {
     scopes: ['topic'],
     support: 'unsupported',
-    reason: 'Tiered storage is not implemented.',
+    reason:
+      'Tiered storage is not implemented, so the data stays local until retention.ms or retention.bytes deletes it.',
     names: 'local.retention.* remote.*',
+    enabledBy: 'remote.storage.enable',
   },
   {
     scopes: ['broker'],

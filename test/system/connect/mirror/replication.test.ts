@@ -157,6 +157,20 @@ describe('one flow', () => {
       .toEqual({ 'retention.ms': '2000000' })
   })
 
+  it("copies and changes tiered storage's configs", async () => {
+    const configs = { 'remote.storage.enable': 'true', 'local.retention.ms': '1000' }
+    const { primary, backup } = await linkedPair({}, { topics: { orders: { configs } } })
+    expect(await overridesOf(backup, 'primary.orders')).toEqual(configs)
+
+    await primary.admin.configs.alter({ type: ConfigResourceType.TOPIC, name: 'orders' }, [
+      { name: 'remote.storage.enable', operation: AlterOperation.SET, value: 'false' },
+      { name: 'remote.log.delete.on.disable', operation: AlterOperation.SET, value: 'true' },
+    ])
+    await expect
+      .poll(() => overridesOf(backup, 'primary.orders'))
+      .toMatchObject({ 'remote.storage.enable': 'false' })
+  })
+
   it("pins the source's defaults with use.defaults.from=source", async () => {
     const { backup } = await linkedPair({ properties: { 'use.defaults.from': 'source' } })
     expect(await overridesOf(backup, 'primary.orders')).toMatchObject({

@@ -56,12 +56,6 @@ describe('an invalid config', () => {
       'x',
       "Invalid value [x] for configuration leader.replication.throttled.replicas: leader.replication.throttled.replicas must be the literal '*' or a list of replicas in the following format: [partitionId]:[brokerId],[partitionId]:[brokerId],...",
     ],
-    [
-      TOPIC,
-      'remote.storage.enable',
-      'true',
-      'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',
-    ],
     [GROUP, 'foo', 'x', 'Unknown group config name: foo'],
     [
       GROUP,
