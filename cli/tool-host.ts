@@ -31,7 +31,8 @@ export interface ToolHost {
 
 const THIS_PROCESS: ToolHost = {
   env: process.env,
-  readFile: (path, count) => (count === undefined ? readFileSync(path) : readFileStart(path, count)),
+  readFile: (path, count) =>
+    count === undefined ? readFileSync(path) : readFileStart(path, count),
   exists: existsSync,
   get stdin() {
     return process.stdin

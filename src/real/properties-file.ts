@@ -1,7 +1,4 @@
-import {
-  parsePropertiesText,
-  parsePropertyEntries,
-} from '../base/properties-text.ts'
+import { parsePropertiesText, parsePropertyEntries } from '../base/properties-text.ts'
 import { mergeSettings, type Restriction } from '../base/restrictions.ts'
 import { readLimitedText } from './input-file.ts'
 
