@@ -18,6 +18,8 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/connect-standalone.ts')).connectStandaloneCommand(),
     'connect-distributed': async () =>
       (await import('./commands/connect-distributed.ts')).connectDistributedCommand(),
+    'connect-internal-topics': async () =>
+      (await import('./commands/connect-internal-topics.ts')).connectInternalTopicsCommand(),
     'connect-mirror-maker': async () =>
       (await import('./commands/connect-mirror-maker.ts')).connectMirrorMakerCommand(),
     'mirror-maker': async () =>

@@ -1,2 +1,2 @@
 /** The version that built-in plugins report: the Apache Kafka release that they match. */
-export const CONNECT_VERSION = '4.3.1'
+export const CONNECT_VERSION = '4.4.0'

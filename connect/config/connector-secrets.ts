@@ -41,7 +41,10 @@ export function redactEvents(
   return (event) => emit?.({ ...event, message: redactor.redact(event.message) })
 }
 
-/** Hides the secrets in the errors, and shows config provider references instead of their values. */
+/**
+ * Hides the secrets in the errors. As in Kafka, a setting with a config provider reference shows
+ * that reference, and nothing that could reveal its value.
+ */
 export function redactValidation(
   redactor: Redactor,
   infos: ConfigInfos,
@@ -50,12 +53,18 @@ export function redactValidation(
 ): ConfigInfos {
   const configs = infos.configs.map(({ definition, value }) => {
     const { name } = value
-    const isProvided = submitted[name] !== resolved[name] && definition?.type !== 'PASSWORD'
-    const errors = value.errors.map((error) => redactor.redact(error))
-    const shown = isProvided && value.value !== null ? (submitted[name] ?? null) : value.value
-    return { definition, value: { ...value, value: shown, errors } }
+    const reference = submitted[name]
+    if (reference === undefined || reference === resolved[name]) {
+      const errors = value.errors.map((error) => redactor.redact(error))
+      return { definition, value: { ...value, errors } }
+    }
+
+    const problem = `Invalid value for configuration '${name}': the value resolved from the config provider reference failed validation`
+    const errors = value.errors.length === 0 ? [] : [problem]
+    return { definition, value: { ...value, value: reference, recommended_values: [], errors } }
   })
-  return { ...infos, configs }
+  const errorCount = configs.reduce((sum, { value }) => sum + value.errors.length, 0)
+  return { ...infos, error_count: errorCount, configs }
 }
 
 /** Starts a worker with its redactor, and hides the secrets in the error if it fails to start. */

@@ -1,6 +1,5 @@
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import type { Properties } from '../api/plugin-types.ts'
-import type { WorkerConfig } from './worker-config.ts'
 
 /** The internal topics of a distributed worker group. */
 export type StorageTopic = 'config' | 'offset' | 'status'
@@ -13,7 +12,7 @@ const OWN_STORAGE_SETTINGS = new Set([
 ])
 
 /** Returns the topic configs under `TOPIC.storage.`. `cleanup.policy` cannot be overridden. */
-export function storageTopicConfigs(worker: WorkerConfig, topic: StorageTopic): Properties {
-  const entries = Object.entries(withPrefix(worker.properties, `${topic}.storage.`))
+export function storageTopicConfigs(worker: Properties, topic: StorageTopic): Properties {
+  const entries = Object.entries(withPrefix(worker, `${topic}.storage.`))
   return Object.fromEntries(entries.filter(([name]) => !OWN_STORAGE_SETTINGS.has(name)))
 }

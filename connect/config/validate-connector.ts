@@ -19,7 +19,6 @@ import { classNamed, missingConnector, versionProblem } from './plugin-settings.
 import { checkSinkTopics } from './sink-topics.ts'
 import { pluginMode } from './worker-config.ts'
 import type { ValidationContext } from './validation-context.ts'
-import { redactSettings } from '../../src/base/redaction.ts'
 
 /** Each alias adds a group of settings, whose validation repeats the alias about 40 times. */
 const ALIAS_LIMITS = { entries: 2000, characters: 250_000 }
@@ -51,13 +50,7 @@ export async function runValidation(
   const raw = (await context.resolve?.(properties)) ?? properties
   checkListSizes(raw)
   const className = raw['connector.class'] ?? null
-  if (className === null) {
-    // Without a class, the types of the settings are unknown, so only their names reveal secrets.
-    throw new RequestError(
-      400,
-      `Connector config ${javaMap(redactSettings(properties))} contains no connector type`,
-    )
-  }
+  if (className === null) throw new RequestError(400, 'Connector config contains no connector type')
   const plugin = connectorOf(className, context.plugins)
   const problem = versionProblem(plugin, raw['connector.plugin.version'] ?? null)
   if (problem !== null)
@@ -190,11 +183,4 @@ function reportVersionMismatch(
   }
   rejectNulls(results, raw)
   return buildResult(keys, [...results.values()])
-}
-
-/** Formats a map as Java does: `{a=1, b=null}`. */
-function javaMap(values: RawConfigValues): string {
-  return `{${Object.entries(values)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(', ')}}`
 }

@@ -246,6 +246,10 @@ const DISTRIBUTED_SETTINGS: readonly ConfigKey[] = [
       "The replication factor used to create the topic, or -1 for the broker's default.",
     check: replicationProblem('status.storage.replication.factor'),
   }),
+  setting('internal.topics.automatic.creation.enable', 'boolean', true, {
+    documentation:
+      "Whether the worker creates missing internal topics, including a connector's `offsets.storage.topic`. Otherwise a missing topic is an error.",
+  }),
   setting('connect.protocol', 'string', 'sessioned', {
     importance: 'low',
     valid: '[eager, compatible, sessioned]',
@@ -289,6 +293,15 @@ const DISTRIBUTED_SETTINGS: readonly ConfigKey[] = [
     importance: 'low',
     documentation: 'The signature algorithms accepted in requests from other workers.',
     check: macProblem('inter.worker.verification.algorithms'),
+  }),
+  setting('bootstrap.resolve.timeout.ms', 'long', 0, {
+    importance: 'low',
+    valid: '[0,...]',
+    documentation: 'Ignored, as in Kafka Connect.',
+  }),
+  setting('metadata.cluster.check.enable', 'boolean', true, {
+    importance: 'low',
+    documentation: 'Not supported: brokers are not asked to detect a misrouted connection.',
   }),
   setting('request.timeout.ms', 'int', 40_000, {
     valid: '[0,...]',

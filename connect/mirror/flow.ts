@@ -35,7 +35,10 @@ function anyOf(sources: readonly string[]): NameFilter {
   return (name) => patterns.some(({ test }) => test(name))
 }
 
-/** Accepts the source topics that a flow replicates. A topic never returns to an earlier cluster. */
+/**
+ * Accepts the source topics that a flow replicates. A topic never returns to an earlier cluster.
+ * Since Kafka 4.4, the default policy also skips a name that has the source's own alias as a prefix.
+ */
 export function replicatedTopics(values: MirrorSourceValues): NameFilter {
   const policy = policyOf(values)
   const isSelected = nameFilter(values.topics, values['topics.exclude'])
@@ -44,7 +47,8 @@ export function replicatedTopics(values: MirrorSourceValues): NameFilter {
       (values['heartbeats.replication.enabled'] && policy.isHeartbeats(topic))) &&
     !policy.isInternal(topic) &&
     (!takesTopicsForCycles(values) || topic.endsWith(HEARTBEATS_TOPIC)) &&
-    !policy.cameFrom(values['target.cluster.alias'], topic)
+    !policy.cameFrom(values['target.cluster.alias'], topic) &&
+    (isIdentity(values) || !policy.cameFrom(values['source.cluster.alias'], topic))
 }
 
 export function offsetSyncsLocation(values: TopicValues): {

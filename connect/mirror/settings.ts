@@ -353,9 +353,10 @@ function namingWarnings(values: CommonValues): readonly string[] {
   if (empty.length === 0) {
     return source === target ? [`${bothAliases}. Cycle detection needs different aliases`] : []
   }
+  const letters = [source, target].filter((alias) => alias.length === 1)
   const skipped =
-    empty.includes('replication.policy.separator') && target.length === 1 && !isIdentity(values)
-      ? `, and skips topics that have "${target}" before their last character`
+    empty.includes('replication.policy.separator') && letters.length > 0 && !isIdentity(values)
+      ? `, and skips topics that have "${letters.join('" or "')}" before their last character`
       : ''
   return [
     `With an empty ${new Intl.ListFormat('en-GB').format(empty)}, MirrorMaker cannot tell where a topic came from${skipped}. To keep topic names, set only replication.policy.class=${IDENTITY_POLICY}`,

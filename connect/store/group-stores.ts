@@ -1,5 +1,5 @@
 import { Admin, type ClientPorts } from '../../src/client/index.ts'
-import { storageTopicConfigs, type StorageTopic } from '../config/storage-topics.ts'
+import type { StorageTopic } from '../config/storage-topics.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import { FencingWriter } from './config-writer.ts'
@@ -9,7 +9,7 @@ import {
   internalProducerSettings,
 } from './internal-clients.ts'
 import { ConnectError } from '../api/errors.ts'
-import { ensureInternalTopic, type WorkerTopic } from './internal-topic.ts'
+import { ensureInternalTopic, internalTopic, type WorkerTopic } from './internal-topic.ts'
 import { KafkaConfigStore } from './kafka-config-store.ts'
 import { KafkaOffsetStore } from './kafka-offset-store.ts'
 import { KafkaStatusStore } from './kafka-status-store.ts'
@@ -28,12 +28,11 @@ export interface GroupStores {
   close(): Promise<void>
 }
 
-const PURPOSES: Readonly<
-  Record<StorageTopic, { readonly client: string; readonly contents: string }>
-> = {
-  config: { client: 'configs', contents: 'connector configurations' },
-  offset: { client: 'offsets', contents: 'source connector offsets' },
-  status: { client: 'statuses', contents: 'connector and task statuses' },
+/** The last part of the client IDs. */
+const PURPOSES: Readonly<Record<StorageTopic, string>> = {
+  config: 'configs',
+  offset: 'offsets',
+  status: 'statuses',
 }
 
 /** Does not connect until a store is started. */
@@ -51,7 +50,7 @@ export function createGroupStores(
   // With exactly-once support, workers must ignore uncommitted and aborted records.
   const isolation = isExactlyOnce ? 'read_committed' : 'read_uncommitted'
   const logOf = (storage: StorageTopic): OpenTopicLog => {
-    const { client } = PURPOSES[storage]
+    const client = PURPOSES[storage]
     const topic = internalTopic(worker, storage)
     return (onRecord) =>
       new KafkaTopicLog({
@@ -99,19 +98,6 @@ export function groupOffsets(
     offsetsTopic: config.string('offset.storage.topic'),
     isExactlyOnce: config.string('exactly.once.source.support').toLowerCase() === 'enabled',
     openOffsets: (topic) => connectorOffsets(worker, ports, topic, onProblem),
-  }
-}
-
-function internalTopic(worker: WorkerConfig, storage: StorageTopic): WorkerTopic {
-  const { config } = worker
-  return {
-    name: config.string(`${storage}.storage.topic`),
-    setting: `${storage}.storage.topic`,
-    contents: PURPOSES[storage].contents,
-    partitions: storage === 'config' ? 1 : config.int(`${storage}.storage.partitions`),
-    replicationFactor: config.int(`${storage}.storage.replication.factor`),
-    replicationSetting: `${storage}.storage.replication.factor`,
-    configs: storageTopicConfigs(worker, storage),
   }
 }
 

@@ -2,10 +2,10 @@ import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { DataError } from '../api/errors.ts'
-import { FieldPath } from './field-path.ts'
+import type { FieldPath } from './field-path.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { REPLACE_NULL } from './transform-settings.ts'
+import { FIELD_SYNTAX, readFieldPath, REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field extraction'
 
@@ -15,12 +15,7 @@ export const extractFieldPlugins = keyValuePlugins(
   new ConfigDef([
     setting('field', 'string', undefined, { documentation: 'The name of the field to extract.' }),
     REPLACE_NULL,
-    setting('field.syntax.version', 'string', 'V1', {
-      importance: 'high',
-      valid: '(case insensitive) [V1, V2]',
-      documentation:
-        'V1 accesses only top-level fields. V2 also accepts dotted paths to nested fields, in which backticks quote names that contain dots.',
-    }),
+    FIELD_SYNTAX,
   ]),
   (config, side) => new ExtractField(config, side),
 )
@@ -32,10 +27,9 @@ class ExtractField implements Transform {
   readonly #read: ReturnType<typeof fieldReader>
 
   constructor(config: Config, side: Side) {
-    const syntax = config.string('field.syntax.version').toUpperCase() === 'V2' ? 'V2' : 'V1'
     this.#side = side
     this.#name = config.string('field')
-    this.#path = new FieldPath(this.#name, syntax)
+    this.#path = readFieldPath(this.#name, config)
     this.#read = fieldReader(config.boolean('replace.null.with.default'))
   }
 

@@ -32,11 +32,14 @@ export class FieldPath {
     return found
   }
 
+  /** As in Kafka, a null parent is always replaced with its default. */
   valueIn(struct: Struct, read: (struct: Struct, name: string) => Value): Value {
     let value: Value = struct
+    let remaining = this.steps.length
     for (const step of this.steps) {
       if (!(value instanceof Struct)) return null
-      value = read(value, step)
+      remaining -= 1
+      value = remaining === 0 ? read(value, step) : value.get(step)
     }
     return value
   }

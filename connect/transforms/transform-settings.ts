@@ -5,11 +5,23 @@ import { DatePattern } from '../../src/base/dates/date-pattern.ts'
 import { splitJavaPattern } from '../../src/base/dates/pattern-fields.ts'
 import { rejectDifference } from '../api/differences.ts'
 import type { PluginContext } from '../api/plugin-types.ts'
+import { FieldPath } from './field-path.ts'
 
 /** Shared by the transforms that read fields. */
 export const REPLACE_NULL: ConfigKey = setting('replace.null.with.default', 'boolean', true, {
   documentation: 'Whether to replace a null field with its default value, if it has one.',
 })
+
+export const FIELD_SYNTAX: ConfigKey = setting('field.syntax.version', 'string', 'V1', {
+  importance: 'high',
+  valid: '(case insensitive) [V1, V2]',
+  documentation:
+    'V1 accesses only top-level fields. V2 also accepts dotted paths to nested fields, in which backticks quote names that contain dots.',
+})
+
+export function readFieldPath(text: string, config: Config): FieldPath {
+  return new FieldPath(text, config.string(FIELD_SYNTAX.name).toUpperCase() === 'V2' ? 'V2' : 'V1')
+}
 
 /** Adds a validator, which returns Kafka's error message or null. */
 function withValidator(key: ConfigKey, check: ConfigKey['check']): ConfigKey {

@@ -162,7 +162,8 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       connector.client.config.override.policy default.api.timeout.ms exactly.once.source.support
       group.id header.converter header.converter.plugin.version heartbeat.interval.ms
       inter.worker.key.generation.algorithm inter.worker.key.size inter.worker.key.ttl.ms
-      inter.worker.signature.algorithm inter.worker.verification.algorithms key.converter
+      inter.worker.signature.algorithm inter.worker.verification.algorithms
+      internal.topics.automatic.creation.enable key.converter
       key.converter.plugin.version listeners metadata.max.age.ms
       metadata.recovery.rebootstrap.trigger.ms metadata.recovery.strategy metrics.num.samples
       metrics.sample.window.ms offset.flush.interval.ms offset.flush.timeout.ms
@@ -488,6 +489,19 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     support: 'unsupported',
     reason: 'Clients connect to the addresses that Node resolves.',
     names: 'client.dns.lookup',
+  },
+  {
+    scopes: ['worker'],
+    support: 'unsupported',
+    reason: 'Kafka Connect also ignores it.',
+    names: 'bootstrap.resolve.timeout.ms',
+  },
+  {
+    scopes: ['worker'],
+    support: 'unsupported',
+    reason: 'Clients do not send the expected cluster and node IDs when they connect.',
+    names: 'metadata.cluster.check.enable',
+    accepted: ['false'],
   },
   {
     scopes: ['worker'],

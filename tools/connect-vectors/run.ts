@@ -28,7 +28,9 @@ try {
     const path = [classes, join(jars, '*'), join(debezium, '*')].join(':')
     const quiet = '-Dorg.slf4j.simpleLogger.log.io.debezium=off'
     run(java, [...JVM_SETTINGS, quiet, '-cp', path, 'DebeziumVectors', version, OUT])
-    if (!isOlder) run(java, [...JVM_SETTINGS, quiet, '-cp', path, 'DebeziumSettingVectors', OUT])
+    // Only this release's jars have the PostgreSQL and MySQL connectors.
+    if (version === '3.7.1')
+      run(java, [...JVM_SETTINGS, quiet, '-cp', path, 'DebeziumSettingVectors', OUT])
   }
 } finally {
   rmSync(classes, { recursive: true, force: true })

@@ -27,7 +27,7 @@ export class RemoteTopics {
   readonly #session: MirrorSession
   readonly #replicationFactor: number
   readonly #policy: ReplicationPolicy
-  #isReplicated: NameFilter
+  readonly #isReplicated: NameFilter
   readonly #remoteTopicOf: (topic: string) => string
   readonly #configs: TopicConfigs
 
@@ -53,9 +53,6 @@ export class RemoteTopics {
     const addresses = new Set(from?.brokers.map(({ host, port }) => `${host}:${port}`))
     if (!to?.brokers.some(({ host, port }) => addresses.has(`${host}:${port}`))) return
     if (this.#policy.cameFrom(source.alias, this.#remoteTopicOf('topic'))) {
-      const isSelected = this.#isReplicated
-      this.#isReplicated = (topic) =>
-        isSelected(topic) && !this.#policy.cameFrom(source.alias, topic)
       return this.#session.warn(`"${source.alias}" and "${target.alias}" are the same cluster`)
     }
     throw new ConnectError(

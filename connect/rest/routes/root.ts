@@ -2,7 +2,7 @@ import { CONNECT_VERSION } from '../../api/connect-version.ts'
 import { ok, type RestRoute } from '../rest-route.ts'
 
 /** The commit ID of the Kafka release that this API reproduces. */
-const COMMIT = '26b251a451ce941d'
+const COMMIT = '1156b2752aaa28ea'
 const HEALTH_STATUS = { healthy: 200, starting: 503, unhealthy: 500 } as const
 
 export const rootRoutes: readonly RestRoute[] = [

@@ -319,7 +319,7 @@ export const CASES: Readonly<Record<string, readonly Call[]>> = {
       'org.apache.kafka.connect.transforms.InsertField$Value',
     ].map((name) => get(`/connector-plugins/${name}/config`)),
     get('/connector-plugins/FileStreamSource/config?version=1.0'),
-    get('/connector-plugins/FileStreamSource/config?version=4.3.1'),
+    get('/connector-plugins/FileStreamSource/config?version=4.4.0'),
     get('/connector-plugins/FileStreamSource/config?version=latest'),
     get('/connector-plugins/FileStreamSource/config?version=%5B1.0,5.0%5D'),
   ],

@@ -73,6 +73,7 @@ export async function playCases(
   const directory = mkdtempSync(join(tmpdir(), 'kafkette-rest-'))
   cleanup.defer(() => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }))
   writeFileSync(join(directory, 'in.txt'), 'one\ntwo\nsix\n')
+  writeFileSync(join(directory, 'secrets'), 'word=hunter2\nnumber=7\n')
   const cluster = cleanup.use(
     await startCluster({ brokers: 1, properties: { 'auto.create.topics.enable': true } }),
   )
@@ -81,6 +82,8 @@ export async function playCases(
     'key.converter': JSON_CONVERTER,
     'value.converter': JSON_CONVERTER,
     'offset.flush.interval.ms': '500',
+    'config.providers': 'file',
+    'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
     ...(kind === 'standalone'
       ? { 'offset.storage.file.filename': join(directory, 'offsets') }
       : GROUP_PROPERTIES),

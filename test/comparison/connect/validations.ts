@@ -51,7 +51,7 @@ export const validations: Readonly<Record<string, readonly Call[]>> = {
     ofSource({ unknown: 'x' }),
     ofSource({ unknown: null }),
     ofSource({ 'connector.plugin.version': '1.0' }),
-    ofSource({ 'connector.plugin.version': '4.3.1' }),
+    ofSource({ 'connector.plugin.version': '4.4.0' }),
     ofSource({ 'connector.plugin.version': 'x y' }),
   ],
   'validation: versions': [
@@ -66,7 +66,7 @@ export const validations: Readonly<Record<string, readonly Call[]>> = {
     ofSource({
       transforms: 'a',
       'transforms.a.type': 'Filter',
-      'transforms.a.plugin.version': '4.3.1',
+      'transforms.a.plugin.version': '4.4.0',
     }),
   ],
   'validation: sources': [
@@ -159,6 +159,13 @@ export const validations: Readonly<Record<string, readonly Call[]>> = {
     ofSource({ 'key.converter': 'StringConverter', 'value.converter': 'ByteArrayConverter' }),
     ofSource({ 'key.converter': 'org.apache.kafka.connect.storage.StringConverter' }),
     ofSource({ 'key.converter': 'org.apache.kafka.connect.storage.Converter' }),
+  ],
+  'validation: config provider references': [
+    ofSource({ 'batch.size': '${file:{d}/secrets:number}', topic: '${file:{d}/secrets:word}' }),
+    ofSource({ 'batch.size': '${file:{d}/secrets:word}', 'tasks.max': '${file:{d}/secrets:word}' }),
+    ofSource({ 'errors.tolerance': '${file:{d}/secrets:word}' }),
+    ofSource({ 'producer.override.ssl.key.password': '${file:{d}/secrets:word}' }),
+    ofSource({ 'batch.size': '${file:{d}/secrets:missing}' }),
   ],
   'validation: client overrides': [
     ofSource({ 'producer.override.acks': '1', 'consumer.override.fetch.min.bytes': '5' }),

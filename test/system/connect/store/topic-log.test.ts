@@ -48,7 +48,7 @@ class Log {
         ensureInternalTopic(
           admin,
           ports.clock,
-          { ...described, partitions, replicationFactor: 1 },
+          { ...described, partitions, replicationFactor: 1, isCreatedAutomatically: true },
           1000,
         ),
       Failure: Error,

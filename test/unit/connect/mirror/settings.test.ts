@@ -37,6 +37,12 @@ describe('the topics that a flow from A to B replicates', () => {
     )
   })
 
+  it("leave out those with the source's own alias, except under the identity policy", () => {
+    const topics = 'A.t C.A.t At t.A'
+    expect(replicated({}, topics)).toBe('At t.A')
+    expect(replicated({ 'replication.policy.class': IDENTITY_POLICY }, topics)).toBe(topics)
+  })
+
   it('leave out those of an alias that contains the separator', () => {
     expect(replicated({ 'target.cluster.alias': 'us.east' }, 'us.east.t C.us.east.t us.t')).toBe(
       'us.t',
@@ -189,7 +195,7 @@ it.each([
   ],
   [{ 'target.cluster.alias': 'A' }, 'A.orders A.Bills mm2-offset-syncs.A.internal', 'are both "A"'],
   [{ ...NO_SEPARATOR, ...NO_ALIASES }, 'orders Bills mm2-offset-syncsinternal', IDENTITY_POLICY],
-  [NO_SEPARATOR, 'Aorders mm2-offset-syncsBinternal', 'skips topics that have "B"'],
+  [NO_SEPARATOR, 'Aorders mm2-offset-syncsBinternal', 'skips topics that have "A" or "B"'],
   [NO_ALIASES, '.orders .Bills mm2-offset-syncs..internal', 'an empty source.cluster.alias'],
   [
     { ...KEPT_NAMES, ...NO_SEPARATOR },
