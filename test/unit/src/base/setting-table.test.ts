@@ -9,7 +9,7 @@ import { settingNames, settingReference } from '../../../../tools/setting-refere
 const ROOT = join(import.meta.dirname, '../../../..')
 /** These files define, validate or describe settings without acting on them. */
 const NOT_READERS =
-  /(setting-table|config-keys|config-rules|dynamic-constraints|topic-config-synonyms|worker-settings|client-config|java-settings)\.ts$/
+  /(setting-table|config-keys|config-rules|tiered-storage|dynamic-constraints|topic-config-synonyms|worker-settings|client-config|java-settings)\.ts$/
 
 function sourceOf(...patterns: string[]): string {
   return globSync(patterns, { cwd: ROOT })
