@@ -36,6 +36,8 @@ const CONSTRAINTS: Readonly<Record<string, Constraint>> = {
   [CLEANER_THREADS]: atLeast(1),
   'log.local.retention.ms': validateLocalRetention,
   'log.local.retention.bytes': validateLocalRetention,
+  'log.remote.copy.lag.ms': validateCopyLag,
+  'log.remote.copy.lag.bytes': validateCopyLag,
   'group.consumer.assignment.interval.ms': validateAssignmentInterval,
   'group.share.assignment.interval.ms': validateAssignmentInterval,
   'group.streams.assignment.interval.ms': validateAssignmentInterval,
@@ -108,8 +110,7 @@ function validateOverrides(config: Config, name: string): string | null {
 /** Kafka checks these even if tiered storage is disabled (KIP-405). */
 function validateLocalRetention(config: Config, name: string): string | null {
   const totalName = name.replace('.local', '')
-  const source = brokerSynonymsOf(totalName).find((each) => config.value(each.name) !== null)
-  const total = source === undefined ? UNLIMITED : config.long(source.name) * (source.unitMs ?? 1)
+  const total = totalRetention(config, totalName)
   const local = config.long(name)
   if (total < 0 || (local <= total && local !== UNLIMITED)) return null
 
@@ -118,6 +119,22 @@ function validateLocalRetention(config: Config, name: string): string | null {
       ? `Value must not be -1 as ${totalName} value is set as ${total}.`
       : `Value must not be more than ${totalName} property value: ${total}`
   return invalidReconfiguration(invalidValue(name, config.originals[name] ?? '', problem))
+}
+
+/** An upload must not wait for longer than the local retention (KIP-1241). */
+function validateCopyLag(config: Config, name: string): string | null {
+  const localName = name.replace('remote.copy.lag', 'local.retention')
+  const local = config.long(localName)
+  const limit = local < UNLIMITED ? totalRetention(config, localName.replace('.local', '')) : local
+  if (limit < 0 || config.long(name) <= limit) return null
+
+  const problem = `Value must not exceed ${localName} (effective value: ${limit})`
+  return invalidReconfiguration(invalidValue(name, config.originals[name] ?? '', problem))
+}
+
+function totalRetention(config: Config, name: string): number {
+  const source = brokerSynonymsOf(name).find((each) => config.value(each.name) !== null)
+  return source === undefined ? UNLIMITED : config.long(source.name) * (source.unitMs ?? 1)
 }
 
 function validateAssignmentInterval(config: Config, name: string): string | null {

@@ -263,6 +263,13 @@ describe('a change of broker configs', () => {
       ),
     ],
     [
+      '',
+      { 'log.retention.ms': '100', 'log.remote.copy.lag.ms': '200' },
+      dynamic(
+        'Invalid value 200 for configuration log.remote.copy.lag.ms: Value must not exceed log.local.retention.ms (effective value: 100)',
+      ),
+    ],
+    [
       '1',
       { 'log.retention.bytes': '100', 'log.local.retention.bytes': '200' },
       dynamic(
