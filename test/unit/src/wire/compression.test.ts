@@ -27,13 +27,19 @@ function compressible(size: number): Buffer {
 }
 
 /** Null if the data is rejected. */
-function tryDecompress(codec: CodecId, bytes: Buffer): Buffer | null {
+function tryDecompress(codec: CodecId, bytes: Buffer, read = decompress): Buffer | null {
   try {
-    return decompress(codec, bytes)
+    return read(codec, bytes)
   } catch (error) {
     if (error instanceof WireError) return null
     throw error
   }
+}
+
+function decompressInBrowser(_codec: number, bytes: Buffer): Buffer {
+  const output = new DecompressedOutput('gzip', 100)
+  gunzipInBrowser(bytes, output)
+  return output.take()
 }
 
 /** Builds an LZ4 frame, by default with uncompressed blocks. */
@@ -351,14 +357,7 @@ describe('the end of a stream', () => {
   it.each(GZIP_ENDINGS)('gzip with %s', (_, parts, expected) => {
     const bytes = Buffer.concat(parts)
     expect(tryDecompress(GZIP, bytes)?.toString() ?? null).toBe(expected)
-
-    const output = new DecompressedOutput('gzip', 100)
-    const inBrowser = (): string => {
-      gunzipInBrowser(bytes, output)
-      return output.take().toString()
-    }
-    if (expected === null) expect(inBrowser).toThrow(WireError)
-    else expect(inBrowser()).toBe(expected)
+    expect(tryDecompress(GZIP, bytes, decompressInBrowser)?.toString() ?? null).toBe(expected)
   })
 
   const versionZero = hex('82534e41505059000000000000000000')
