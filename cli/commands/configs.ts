@@ -40,8 +40,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
     // Only named users have SCRAM credentials.
     if (!types.includes('clients') && !names.includes('')) await describeScram(admin, names, io)
   } else {
-    const isController = options.has('bootstrap-controller')
-    const scope = { admin, isController, isAll: options.has('all') }
+    const scope = { admin, isAll: options.has('all') }
     await describeResources(scope, type, names[0] ?? null, io)
   }
 }

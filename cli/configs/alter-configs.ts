@@ -1,3 +1,4 @@
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import { AlterOperation, type Admin } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
@@ -61,7 +62,7 @@ async function checkLoggers(
   broker: string,
   wanted: readonly string[],
 ): Promise<void> {
-  const scope = { admin, isController: false, isAll: false }
+  const scope = { admin, isAll: false }
   const known = await describeEntity(scope, 'broker-loggers', broker)
   const unknown = wanted.filter((logger) => !known.some(({ name }) => name === logger))
   if (unknown.length > 0) throw new ToolError(`Invalid broker logger(s): ${unknown.join(',')}`)
@@ -72,7 +73,7 @@ async function alterIp(admin: Admin, { types, names, added, deleted }: Changes):
   if (unknown.length > 0) {
     throw new ToolError(
       "Only connection quota configs can be added for 'ips' using --bootstrap-server. " +
-        `Unexpected config names: ${unknown.join(',')}`,
+        `Unexpected config names: ${namesInHashOrder(unknown).join(', ')}`,
     )
   }
   await alterQuotas(admin, types, names, added, deleted)
@@ -92,16 +93,16 @@ function checkClientChanges({ types, names, added, deleted }: Changes): void {
   const isAllowed = (key: string): boolean =>
     CLIENT_QUOTAS.includes(key) || (isUserAlone && isScram(key))
   const what = isUserAlone ? 'quota and SCRAM credential configs' : 'quota configs'
-  const reject = (done: string, unknown: string): never => {
+  const reject = (done: string, unknown: readonly string[]): never => {
     const type = isUserAlone ? 'users' : 'clients'
     throw new ToolError(
-      `Only ${what} can be ${done} for '${type}' using --bootstrap-server. Unexpected config names: ${unknown}`,
+      `Only ${what} can be ${done} for '${type}' using --bootstrap-server. Unexpected config names: ${namesInHashOrder(unknown).join(',')}`,
     )
   }
   const unknownAdded = [...added.keys()].filter((key) => !isAllowed(key))
-  if (unknownAdded.length > 0) reject('added', `Set(${unknownAdded.join(', ')})`)
+  if (unknownAdded.length > 0) reject('added', unknownAdded)
   const unknownDeleted = deleted.filter((key) => !isAllowed(key))
-  if (unknownDeleted.length > 0) reject('deleted', `ArrayBuffer(${unknownDeleted.join(', ')})`)
+  if (unknownDeleted.length > 0) reject('deleted', unknownDeleted)
   const keys = [...added.keys(), ...deleted]
   if (!keys.some(isScram)) return
   if (names.includes('')) {

@@ -14,7 +14,7 @@ export function configsToAdd(options: ParsedOptions): ReadonlyMap<string, string
   const added = new Map(file === null ? [] : Object.entries(readLiteralProperties(file)))
   for (const [name, value] of text === null ? [] : parseConfigs(text)) added.set(name, value)
   for (const name of added.keys()) {
-    if (!/^[a-zA-Z0-9._-]*$/.test(name)) {
+    if (!/^[$a-zA-Z0-9._-]*$/.test(name)) {
       throw new ToolError(`Invalid character found for config key: ${name}`)
     }
   }
@@ -33,7 +33,7 @@ export function parseConfigs(text: string): readonly (readonly [name: string, va
     const [name, value, ...more] = entry.split(EQUALS)
     if (name === undefined || value === undefined || more.length > 0) {
       throw new ToolError(
-        'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
+        'Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
           '"key=[val1,val2]" to group values which contain commas.',
       )
     }

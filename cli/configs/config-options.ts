@@ -57,7 +57,7 @@ export function checkConfigOptions(options: ParsedOptions): void {
   }
   forbidTogether(options, 'describe', ['add-config', 'delete-config'])
   const types = entityTypes(options)
-  checkTypes(types)
+  checkTypes(options, types)
   const isByType = ['entity-name', 'entity-type', 'entity-default'].some((name) =>
     options.has(name),
   )
@@ -72,10 +72,13 @@ export function checkConfigOptions(options: ParsedOptions): void {
   if (options.has('alter')) checkAlter(options, types)
 }
 
-function checkTypes(types: readonly string[]): void {
+function checkTypes(options: ParsedOptions, types: readonly string[]): void {
   const repeated = duplicates(types)
   if (repeated.length > 0) {
     throw new ToolError(`Duplicate entity type(s) specified: ${repeated.join(',')}`)
+  }
+  if (!options.has('bootstrap-server') && !options.has('bootstrap-controller')) {
+    throw new ToolError('Either --bootstrap-server or --bootstrap-controller must be specified.')
   }
   const unknown = types.find((type) => !ENTITY_TYPES.includes(type))
   if (unknown !== undefined) {
@@ -91,11 +94,7 @@ function checkTypes(types: readonly string[]): void {
 }
 
 function checkServers(options: ParsedOptions): void {
-  const present = ['bootstrap-server', 'bootstrap-controller'].filter((name) => options.has(name))
-  if (present.length === 0) {
-    throw new ToolError('Either --bootstrap-server or --bootstrap-controller must be specified.')
-  }
-  if (present.length > 1) {
+  if (options.has('bootstrap-server') && options.has('bootstrap-controller')) {
     throw new ToolError('Only one of --bootstrap-server or --bootstrap-controller can be specified')
   }
 }

@@ -2,17 +2,15 @@ import {
   CONFIG_SOURCES,
   ConfigResourceType,
   isUnsupportedVersion,
-  KafkaError,
   type Admin,
   type DescribedConfig,
 } from '../../src/client/index.ts'
+import { hasErrorCode } from '../../src/base/errors.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { withCallName } from '../tool-errors.ts'
 import { checkTopicName } from '../topic-filter.ts'
 import { singular } from './entities.ts'
-
-const UNSUPPORTED_ENDPOINT_TYPE = 115
 
 /** The resource type of each entity type, and the config source of its dynamic overrides. */
 const RESOURCES: ReadonlyMap<string, { readonly type: number; readonly source: number | null }> =
@@ -27,8 +25,6 @@ const BROKER_DEFAULT_SOURCE = 3
 
 export interface DescribeScope {
   readonly admin: Admin
-  /** The client is connected to controllers, which cannot list topics or groups. */
-  readonly isController: boolean
   /** Whether `--all` was given. */
   readonly isAll: boolean
 }
@@ -90,46 +86,44 @@ export function configRow(config: DescribedConfig): string {
 
 async function entityExists(scope: DescribeScope, type: string, name: string): Promise<boolean> {
   if (name === '' && type === 'brokers') return true
+  // A group without members may have configs, even if they cannot be listed.
+  if (type === 'groups' && (await groupsWithConfigs(scope)) === null) return true
   return (await allEntities(scope, type)).includes(name)
 }
 
 /** The list of brokers ends with '', the default entity. */
 async function allEntities(scope: DescribeScope, type: string): Promise<readonly string[]> {
   const { admin } = scope
-  const configured = (): Promise<readonly string[]> =>
-    withCallName('listConfigResources', admin.configResources.list(resourceTypeOf(type)))
   switch (type) {
     case 'topics': {
-      rejectOnController(scope)
       const topics = await withCallName('listTopics', admin.listTopics({ includeInternal: true }))
       return namesInHashOrder(topics.map((topic) => topic.name))
     }
     case 'groups': {
-      rejectOnController(scope)
       const groups = await withCallName('listGroups', admin.groups.list())
-      // Kafka 4.0 has group configs, but cannot list them.
-      const others = await configured().catch((error: unknown) => {
-        if (!isUnsupportedVersion(error)) throw error
-        return []
-      })
+      const others = (await groupsWithConfigs(scope)) ?? []
       return [...new Set([...groups.map(({ groupId }) => groupId), ...others])]
     }
     case 'client-metrics':
-      return configured()
+      return listResources(admin, type)
     default: {
-      const { endpoints } = await withCallName(
-        'listNodes',
-        scope.isController ? admin.cluster.controllers() : admin.cluster.brokers(),
-      )
+      const { endpoints } = await withCallName('listNodes', admin.cluster.nodes())
       return [...endpoints.map(({ id }) => `${id}`), '']
     }
   }
 }
 
-function rejectOnController({ isController }: DescribeScope): void {
-  if (!isController) return
-  throw new KafkaError(
-    UNSUPPORTED_ENDPOINT_TYPE,
-    'This Admin API is not yet supported when communicating directly with the controller quorum.',
-  )
+/** Null if the user may not list them, or the cluster is Kafka 4.0, which cannot. */
+async function groupsWithConfigs({ admin }: DescribeScope): Promise<readonly string[] | null> {
+  try {
+    return await listResources(admin, 'groups')
+  } catch (error) {
+    if (hasErrorCode(error, 'CLUSTER_AUTHORIZATION_FAILED') || isUnsupportedVersion(error))
+      return null
+    throw error
+  }
+}
+
+function listResources(admin: Admin, type: string): Promise<readonly string[]> {
+  return withCallName('listConfigResources', admin.configResources.list(resourceTypeOf(type)))
 }

@@ -1,6 +1,7 @@
 import type { ParsedOptions } from '../options/option-parser.ts'
 
 export const ENTITY_TYPES: readonly string[] = [
+  'broker-loggers',
   'topics',
   'clients',
   'users',
@@ -8,7 +9,6 @@ export const ENTITY_TYPES: readonly string[] = [
   'ips',
   'client-metrics',
   'groups',
-  'broker-loggers',
 ]
 
 const FLAGS: readonly (readonly [flag: string, type: string])[] = [

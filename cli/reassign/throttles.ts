@@ -96,7 +96,7 @@ export async function clearThrottles(
   partitions: readonly AssignedReplicas[],
   io: ToolIo,
 ): Promise<void> {
-  const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
+  const { endpoints } = await withCallName('listNodes', admin.cluster.nodes())
   const all = [...endpoints.map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)]
   const brokers = [...new Set(all)].sort((a, b) => a - b)
   io.out(`Clearing broker-level throttles on broker${plural(brokers)} ${brokers.join(',')}`)

@@ -2,19 +2,32 @@ import { hasErrorCode, KafketteError } from '../../base/errors.ts'
 import type { Config, UnknownName } from '../../base/config-def.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
-import { metadataApi } from '../../wire/messages/03-metadata.ts'
+import {
+  describeClusterApi,
+  type DescribeClusterResponse,
+} from '../../wire/messages/60-describe-cluster.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
 import type { Call } from '../network/broker-channel.ts'
 import { parseClientConfig, type Properties } from '../client-config.ts'
 import type { ClientPorts } from '../client-ports.ts'
-import { KafkaError, type ErrorResult } from '../kafka-error.ts'
+import { firstError, KafkaError, type ErrorResult } from '../kafka-error.ts'
 import { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { metadataCall } from '../network/metadata-call.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
 import { asPromise, withRetries } from '../retry.ts'
 import type { ClusterNode } from '../network/metadata.ts'
+
+export const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const
+
+const CONTROLLERS_CALL = {
+  api: describeClusterApi,
+  limits: { min: 1 },
+  body: () => ({ endpointType: EndpointType.CONTROLLER }),
+} as const
+const NEEDS_BROKERS =
+  'This Admin API is not yet supported when communicating directly with the controller quorum.'
 
 /** A broker ID, any broker, the controller, or a group's or transactional ID's coordinator. */
 export type AdminTarget =
@@ -65,6 +78,7 @@ export class AdminChannel {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly #includeBroker: (broker: BrokerId) => boolean
+  #usesControllers = false
 
   /** `includeBroker` filters the recipients of requests that go to every broker. */
   constructor(
@@ -84,10 +98,33 @@ export class AdminChannel {
     return this.config.int('default.api.timeout.ms')
   }
 
+  /** Whether the nodes are controllers (KIP-919). */
+  get usesControllers(): boolean {
+    return this.#usesControllers
+  }
+
+  /** Finds the controllers, and from then on sends every request to one of them. */
+  async useControllers(): Promise<void> {
+    this.#usesControllers = true
+    const { body } = await this.request({
+      what: 'find the controllers',
+      to: 'any',
+      ...CONTROLLERS_CALL,
+      check: (response) => firstError([response]),
+    })
+    this.#setControllers(body)
+  }
+
   async request<Req, Res>(request: AdminRequest<Req, Res>): Promise<AdminResponse<Res>> {
-    if (typeof request.to === 'number') await this.#ensureBrokerKnown(request.to)
-    const coordinator = typeof request.to === 'object' ? this.#coordinator(request.to) : null
     const { api, body, limits, what } = request
+    if (this.#usesControllers && !api.listeners.includes('controller')) {
+      throw new KafkaError(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, NEEDS_BROKERS)
+    }
+
+    // A standby controller may not have replayed the latest changes.
+    const to = this.#usesControllers && request.to === 'any' ? 'controller' : request.to
+    if (typeof to === 'number') await this.#ensureNodeKnown(to)
+    const coordinator = typeof to === 'object' ? this.#coordinator(to) : null
     const call: Call<Req, Res> = { api, body, limits }
     return asPromise((done) =>
       withRetries<AdminResponse<Res>>({
@@ -96,25 +133,26 @@ export class AdminChannel {
         timeoutMs: request.timeoutMs ?? this.timeoutMs,
         done,
         attempt: (finishAttempt) => {
-          if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
-            const why = `broker ${request.to} is not in the cluster's metadata`
+          if (typeof to === 'number' && !this.cluster.metadata.nodes.has(to)) {
+            const why = this.#usesControllers
+              ? `node ${to} is not a registered controller`
+              : `broker ${to} is not in the cluster's metadata`
             if (request.needsLiveBroker === true)
               return finishAttempt(new KafketteError('BROKER_GONE', why), null)
             this.cluster.emit('client.retrying', { what, why })
-            this.updater.requestUpdate()
+            this.#updateNodes()
           }
           const onResponse = (error: Error | null, response: Res | null, version: number): void => {
             // The broker may have left the cluster, or moved to another address.
-            if (error !== null && typeof request.to === 'number') this.updater.requestUpdate()
+            if (error !== null && typeof to === 'number') this.#updateNodes()
             if (error !== null || response === null) return finishAttempt(error, null)
             const responseError = request.check?.(response, coordinator) ?? null
-            if (hasErrorCode(responseError, 'NOT_CONTROLLER')) this.#findController()
+            if (this.#isWrongController(responseError)) this.#updateNodes()
             const result = { body: response, version, coordinator: coordinator?.nodeId ?? null }
             finishAttempt(responseError, responseError === null ? result : null)
           }
           if (coordinator !== null) coordinator.request(call, onResponse)
-          else if (typeof request.to !== 'object')
-            this.cluster.request(request.to, 'main', call, onResponse)
+          else if (typeof to !== 'object') this.cluster.request(to, 'main', call, onResponse)
         },
       }),
     )
@@ -161,9 +199,27 @@ export class AdminChannel {
     this.cluster.close()
   }
 
-  /** With ZooKeeper, brokers do not forward requests. KRaft controllers do not serve Metadata. */
-  #findController(): void {
-    if (this.cluster.supports(metadataApi.key, 1)) this.updater.requestUpdate()
+  /** With ZooKeeper, brokers do not forward requests. The quorum's own APIs have another code. */
+  #isWrongController(error: Error | null): boolean {
+    if (hasErrorCode(error, 'NOT_CONTROLLER')) return true
+    return this.#usesControllers && hasErrorCode(error, 'NOT_LEADER_OR_FOLLOWER')
+  }
+
+  /** Updates the nodes in the background. The caller's retries repeat an update that fails. */
+  #updateNodes(): void {
+    if (!this.#usesControllers) return this.updater.requestUpdate()
+
+    this.cluster.request('any', 'main', CONTROLLERS_CALL, (_error, response) => {
+      if (response?.errorCode === ErrorCode.NONE) this.#setControllers(response)
+    })
+  }
+
+  #setControllers({ brokers, controllerId }: DescribeClusterResponse): void {
+    const { metadata } = this.cluster
+    metadata.addNodes(
+      brokers.map(({ brokerId: id, host, port, rack }) => ({ id, host, port, rack })),
+    )
+    metadata.controllerId = controllerId
   }
 
   #coordinator(target: AdminTarget & object): Coordinator {
@@ -189,8 +245,8 @@ export class AdminChannel {
     return nodes.map(({ id }) => id).filter(this.#includeBroker)
   }
 
-  async #ensureBrokerKnown(id: BrokerId): Promise<void> {
-    if (!this.cluster.metadata.nodes.has(id)) await this.findBrokers()
+  async #ensureNodeKnown(id: BrokerId): Promise<void> {
+    if (!this.#usesControllers && !this.cluster.metadata.nodes.has(id)) await this.findBrokers()
   }
 }
 

@@ -1,12 +1,11 @@
 import type { BrokerId } from '../../base/ids.ts'
 import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
 import { unregisterBrokerApi } from '../../wire/messages/64-unregister-broker.ts'
-import { AdminOperations } from './admin-channel.ts'
+import { AdminOperations, EndpointType } from './admin-channel.ts'
 import { firstError, isUnsupportedVersion } from '../kafka-error.ts'
 import { metadataCall } from '../network/metadata-call.ts'
 import type { ClusterNode } from '../network/metadata.ts'
 
-const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const
 const FIRST_VERSION_WITH_ENDPOINT_TYPE = 1
 const FIRST_VERSION_WITH_FENCED_BROKERS = 2
 
@@ -34,20 +33,23 @@ export class AdminCluster extends AdminOperations {
     }
   }
 
+  /** Lists the brokers, or the controllers after `useControllers`, as Java's `describeCluster`. */
+  nodes(options: { readonly includeFenced?: boolean } = {}): Promise<EndpointsDescription> {
+    return this.channel.usesControllers ? this.controllers() : this.brokers(options)
+  }
+
   /** Lists the controllers. Only a controller listener serves this request (KIP-919). */
   controllers(): Promise<EndpointsDescription> {
     return this.#describe(EndpointType.CONTROLLER, false)
   }
 
   /**
-   * Call this when `bootstrap.servers` lists controllers. Afterwards, controller requests go to the
-   * active controller, and a request to a node ID goes to the controller with that ID.
+   * Call this when `bootstrap.servers` lists controllers. Afterwards, a request to a node ID goes to
+   * the controller with that ID, and any other request to the active controller. An API that only
+   * brokers serve rejects with UNSUPPORTED_ENDPOINT_TYPE.
    */
-  async useControllers(): Promise<void> {
-    const { controllerId, endpoints } = await this.controllers()
-    const { metadata } = this.channel.cluster
-    metadata.addNodes(endpoints)
-    metadata.controllerId = controllerId
+  useControllers(): Promise<void> {
+    return this.channel.useControllers()
   }
 
   /** Removes the registration of a decommissioned broker. */

@@ -103,7 +103,7 @@ export class AdminConfigs extends AdminOperations {
       operation: codeOf(each.operation, AlterOperation),
     }))
 
-    const target = configTargetOf(resource, 'any')
+    const target = alterTargetOf(this.channel, resource, 'any')
     await alterResources(this.channel, target, [{ resource, alterations }], firstError)
   }
 }
@@ -157,7 +157,9 @@ export class AdminConfigResources extends AdminOperations {
   async alter(resources: readonly ResourceAlteration[]): Promise<void> {
     let failure: Error | null = null
     // A broker's own configs go to that broker. All others share one request to the controller.
-    const byTarget = Map.groupBy(resources, (each) => configTargetOf(each.resource, 'controller'))
+    const byTarget = Map.groupBy(resources, ({ resource }) =>
+      alterTargetOf(this.channel, resource, 'controller'),
+    )
     for (const [target, group] of byTarget) {
       const results = await alterResources(this.channel, target, group, retryOnlyNotController)
       failure ??= firstError(results)
@@ -251,6 +253,16 @@ function configTargetOf({ type, name }: ConfigResource, fallback: AdminTarget): 
   const isBrokerResource =
     type === ConfigResourceType.BROKER || type === ConfigResourceType.BROKER_LOGGER
   return isBrokerResource && name !== '' ? Number(name) : fallback
+}
+
+/** The active controller can alter a broker's configs, even while that broker is down (KIP-919). */
+function alterTargetOf(
+  { usesControllers }: AdminChannel,
+  resource: ConfigResource,
+  fallback: AdminTarget,
+): AdminTarget {
+  const isStored = resource.type !== ConfigResourceType.BROKER_LOGGER
+  return usesControllers && isStored ? 'controller' : configTargetOf(resource, fallback)
 }
 
 function describeRequestOf({

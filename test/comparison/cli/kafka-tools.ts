@@ -10,7 +10,7 @@ const TOOLS = 'org.apache.kafka.tools'
 export const KAFKA_TOOLS = {
   acls: `${TOOLS}.AclCommand`,
   topics: `${TOOLS}.TopicCommand`,
-  configs: 'kafka.admin.ConfigCommand',
+  configs: `${TOOLS}.ConfigCommand`,
   'get-offsets': `${TOOLS}.GetOffsetShell`,
   'delete-records': `${TOOLS}.DeleteRecordsCommand`,
   'log-dirs': `${TOOLS}.LogDirsCommand`,
@@ -30,12 +30,14 @@ export const KAFKA_TOOLS = {
 
 export type ToolName = keyof typeof KAFKA_TOOLS
 
-/** The tools that our-data.test.ts runs on Kafkette's records and files. */
+/** The tools that our-data.test.ts and verifiable.test.ts run on Kafkette's records and files. */
 const DATA_TOOLS = {
   'console-producer': `${TOOLS}.ConsoleProducer`,
   'console-consumer': `${TOOLS}.consumer.ConsoleConsumer`,
   'dump-log': `${TOOLS}.DumpLogSegments`,
   storage: 'kafka.tools.StorageTool',
+  'verifiable-producer': `${TOOLS}.VerifiableProducer`,
+  'verifiable-consumer': `${TOOLS}.VerifiableConsumer`,
 } as const
 
 /** The tools of perf-tools.test.ts. */

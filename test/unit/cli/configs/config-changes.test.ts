@@ -38,7 +38,7 @@ describe('parseConfigs', () => {
 
   it.each(['a', 'a=b=c', 'a=1,b'])('rejects %s', (text) => {
     expect(() => parseConfigs(text)).toThrow(
-      'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
+      'Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
         '"key=[val1,val2]" to group values which contain commas.',
     )
   })

@@ -17,7 +17,7 @@ function problem(line: string): string {
 }
 
 const AND_A_SERVER =
-  'the entity type must be one of topics, clients, users, brokers, ips, client-metrics, groups, broker-loggers ' +
+  'the entity type must be one of broker-loggers, topics, clients, users, brokers, ips, client-metrics, groups ' +
   'with a --bootstrap-server or --bootstrap-controller argument'
 
 describe('the options of configs', () => {
