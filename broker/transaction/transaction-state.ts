@@ -1,16 +1,6 @@
-/** Kafka's state names, indexed by their stored ID. The last two are never written. */
-const STATES = [
-  'Empty',
-  'Ongoing',
-  'PrepareCommit',
-  'PrepareAbort',
-  'CompleteCommit',
-  'CompleteAbort',
-  'Dead',
-  'PrepareEpochFence',
-] as const
+import { TRANSACTION_STATES } from '../../src/base/transaction-states.ts'
 
-export type TransactionState = (typeof STATES)[number]
+export type TransactionState = (typeof TRANSACTION_STATES)[number]
 
 /** The valid previous states of each state. */
 const PREVIOUS: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
@@ -26,16 +16,16 @@ const PREVIOUS: Readonly<Record<TransactionState, readonly TransactionState[]>> 
 }
 
 export function stateId(state: TransactionState): number {
-  return STATES.indexOf(state)
+  return TRANSACTION_STATES.indexOf(state)
 }
 
 export function stateOfId(id: number): TransactionState | null {
-  return STATES[id] ?? null
+  return TRANSACTION_STATES[id] ?? null
 }
 
 /** Case-sensitive. Returns null for an unknown name. */
 export function stateNamed(name: string): TransactionState | null {
-  return STATES.find((state) => state === name) ?? null
+  return TRANSACTION_STATES.find((state) => state === name) ?? null
 }
 
 export function isValidTransition(before: TransactionState, after: TransactionState): boolean {

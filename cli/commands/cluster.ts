@@ -4,6 +4,7 @@ import {
   type EndpointDescription,
 } from '../../src/client/index.ts'
 import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
+import { printApiVersions } from '../cluster/api-versions.ts'
 import { table, widthOf } from '../columns.ts'
 import { readProperties } from '../command-config.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
@@ -58,11 +59,13 @@ const CLUSTER_TOOL: ArgumentTool = {
       ...NODES,
       options: [...NODES.options, INCLUDE_FENCED],
     },
+    { name: 'api-versions', description: 'List the API versions of each node.', ...NODES },
   ],
 }
 
 export function clusterCommand(): ToolCommand {
-  const summary = 'Show the cluster ID and nodes, or unregister a broker (kafka-cluster.sh).'
+  const summary =
+    'Show the cluster ID, nodes and API versions, or unregister a node (kafka-cluster.sh).'
   return argumentToolCommand(CLUSTER_TOOL, summary, runCluster)
 }
 
@@ -88,9 +91,10 @@ async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {
     }
     const { clusterId, endpoints } = await withCallName(
       'listNodes',
-      isController ? admin.cluster.controllers() : admin.cluster.brokers({ includeFenced }),
+      admin.cluster.nodes({ includeFenced }),
     )
     if (command === 'cluster-id') io.out(`Cluster ID: ${clusterId}`)
+    else if (command === 'api-versions') await printApiVersions(admin, endpoints, io)
     else for (const line of endpointTable(endpoints, isController)) io.out(line)
   })
 }

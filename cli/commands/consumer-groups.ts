@@ -21,9 +21,7 @@ const ACTIONS = {
 export const consumerGroupsTool: PlainTool = {
   name: 'consumer-groups',
   summary: 'Manage consumer groups and their offsets (kafka-consumer-groups.sh).',
-  about:
-    'This tool helps to list all consumer groups, describe a consumer group, delete consumer group info, or reset ' +
-    'consumer group offsets.',
+  about: 'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
   options: CONSUMER_GROUP_OPTIONS,
   run: async (options, io) => {
     checkConsumerGroupOptions(options, io)

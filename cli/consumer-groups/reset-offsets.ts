@@ -159,7 +159,7 @@ async function fromFile({ admin, options, io, groupId }: Scope): Promise<readonl
   const text = readTextFile(options.value('from-file') ?? '')
   const planned = parsePlan(text, groups.length === 1 ? groupId : null, io.err).get(groupId)
   if (planned === undefined) {
-    printGroupError(`No reset plan for group ${groupId} found`, io)
+    printGroupError(`No reset plan for group ${groupId} found.`, io)
     return []
   }
   await checkTopics(admin, planned)

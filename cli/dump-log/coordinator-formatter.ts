@@ -1,3 +1,4 @@
+import { TRANSACTION_STATES } from '../../src/base/transaction-states.ts'
 import {
   coordinatorKeyType,
   decodeCoordinatorKey,
@@ -70,10 +71,19 @@ function formatted(
     const version = new Reader(value).int16()
     const isKnown = version >= 0 && version <= valueSchema.validVersions[1]
     const data = isKnown
-      ? messageJson(valueSchema, version, decodeCoordinatorValue(valueSchema, value))
+      ? coordinatorValueJson(valueSchema, version, decodeCoordinatorValue(valueSchema, value))
       : '"unknown"'
     return objectJson({ version: String(version), data })
   }
+}
+
+/** Like `messageJson`, but prints the state of a transaction by name. */
+export function coordinatorValueJson(schema: AnySchema, version: number, value: object): string {
+  if (!('transactionStatus' in value)) return messageJson(schema, version, value)
+
+  const id = Number(value.transactionStatus)
+  const transactionStatus = TRANSACTION_STATES[id] ?? String(id)
+  return messageJson(schema, version, { ...value, transactionStatus })
 }
 
 /** Indexes a module of generated schemas, which has a key and a value for each record type. */

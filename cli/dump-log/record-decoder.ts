@@ -17,7 +17,11 @@ import * as shareRecords from '../../src/wire/records/share-coordinator.ts'
 import * as transactionRecords from '../../src/wire/records/transaction-coordinator.ts'
 import { decodeMessage, type MessageSchema } from '../../src/wire/schema.ts'
 import { ToolError } from '../tool-errors.ts'
-import { coordinatorSchemas, type AnySchema } from './coordinator-formatter.ts'
+import {
+  coordinatorSchemas,
+  coordinatorValueJson,
+  type AnySchema,
+} from './coordinator-formatter.ts'
 import { messageJson, objectJson } from './message-json.ts'
 
 /** A null field is not printed. */
@@ -65,7 +69,7 @@ export function offsetsDecoder(): RecordDecoder {
 }
 
 export function transactionDecoder(): RecordDecoder {
-  return coordinatorDecoder('transaction log decoder', transactionRecords, messageJson)
+  return coordinatorDecoder('transaction log decoder', transactionRecords, coordinatorValueJson)
 }
 
 export function shareStateDecoder(): RecordDecoder {

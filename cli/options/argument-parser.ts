@@ -12,6 +12,7 @@ export interface ArgumentSpec {
   /** Takes every value up to the next option. Read them from `ParsedArguments.repeated`. */
   readonly isVariadic?: boolean
   readonly isRequired?: boolean
+  readonly choices?: readonly string[]
 }
 
 /** An option that takes a value. */
@@ -19,7 +20,10 @@ export function argument(
   name: string,
   type: ArgumentSpec['type'],
   description: string,
-  { short, ...more }: Pick<ArgumentSpec, 'isRequired' | 'isVariadic'> & { short?: string } = {},
+  {
+    short,
+    ...more
+  }: Pick<ArgumentSpec, 'isRequired' | 'isVariadic' | 'choices'> & { short?: string } = {},
 ): ArgumentSpec {
   return { names: short === undefined ? [name] : [name, short], type, description, ...more }
 }
@@ -124,6 +128,7 @@ function takeOptions(
     const name = at < 0 ? word : word.slice(0, at)
     const spec = findOption(group, name, usage)
     const value = valueOf(spec, at < 0 ? null : word.slice(at + 1), usage, rest)
+    checkChoice(spec, String(value), usage)
     forbidOthers(group, spec, usage, values)
     values.set(keyOf(spec), value)
     if (spec.isVariadic !== true || at >= 0) continue
@@ -181,6 +186,12 @@ function valueOf(
     ? `Value out of range. Value:"${value}" Radix:10`
     : `For input string: "${value}"`
   const problem = `could not convert '${value}' to ${spec.type} (${why})`
+  throw new ArgumentError(`argument ${shownNames(spec)}: ${problem}`, usage)
+}
+
+function checkChoice(spec: ArgumentSpec, value: string, usage: string): void {
+  if (spec.choices?.includes(value) !== false) return
+  const problem = `invalid choice: '${value}' (choose from {${spec.choices.join()}})`
   throw new ArgumentError(`argument ${shownNames(spec)}: ${problem}`, usage)
 }
 

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { present } from '../../src/base/assert.ts'
+import type { Random } from '../../src/ports/random.ts'
 import { readTextFile } from '../command-config.ts'
 import { compilePatternOption } from '../console/pattern-option.ts'
 import type { ToolIo } from '../kafka-tool.ts'
@@ -22,10 +23,10 @@ export function randomLetter(): number {
  * Random capital letters, as in Kafka. They are generated in advance and reused, because the only
  * thread also has to run the producer.
  */
-export function randomPayloads(sizeBytes: number, recordCount: number): Payloads {
+export function randomPayloads(sizeBytes: number, recordCount: number, random: Random): Payloads {
   const count = Math.min(recordCount, Math.ceil(POOL_BYTES / sizeBytes))
   const pool = Buffer.allocUnsafe(count * sizeBytes)
-  for (let at = 0; at < pool.length; at += 1) pool[at] = randomLetter()
+  for (let at = 0; at < pool.length; at += 1) pool[at] = LETTER_A + (random.u32() % LETTER_COUNT)
   return (index) => {
     const start = (index % count) * sizeBytes
     return pool.subarray(start, start + sizeBytes)
@@ -37,14 +38,19 @@ export function monotonicPayloads(index: number): Buffer {
 }
 
 /** Picks a random payload of the file for each record. Throws `ToolError` if it has none. */
-export function filePayloads(path: string, delimiter: string | null, io: ToolIo): Payloads {
+export function filePayloads(
+  path: string,
+  delimiter: string | null,
+  random: Random,
+  io: ToolIo,
+): Payloads {
   io.out(`Reading payloads from: ${resolve(path)}`)
   const text = toolHost().exists(path) ? readTextFile(path) : ''
   if (text === '') throw new ToolError('File does not exist or empty file provided.')
   const payloads = splitPayloads(text, delimiter).map((payload) => Buffer.from(payload))
   io.out(`Number of records read: ${payloads.length}`)
   if (payloads.length === 0) throw new ToolError(`${path} has a delimiter but no payloads`)
-  return () => present(payloads[Math.floor(Math.random() * payloads.length)], 'a payload')
+  return () => present(payloads[random.below(payloads.length)], 'a payload')
 }
 
 /**

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { randomUuid } from '../../src/base/uuid.ts'
 import type { Properties } from '../../src/client/index.ts'
+import type { Random } from '../../src/ports/random.ts'
+import { SimRandom } from '../../src/sim/sim-random.ts'
 import { textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import { withoutJavaOnly } from '../console/client-settings.ts'
@@ -57,6 +59,14 @@ export const PRODUCER_PERF_TOOL: ArgumentTool = {
     ),
     argument('--warmup-records', 'Long', 'Add a summary without the first N records.'),
     argument('--reporting-interval', 'Long', 'Milliseconds between reports. Default: 5000.'),
+    argument('--record-key-range', 'Integer', 'The keys are the numbers 0 to N-1.'),
+    argument(
+      '--key-distribution',
+      'String',
+      'none for null keys (default), range to cycle through the keys, or random.',
+      { choices: ['none', 'range', 'random'] },
+    ),
+    argument('--random-seed', 'Long', 'The seed of random keys and payloads. Default: 0.'),
   ],
 }
 
@@ -66,6 +76,8 @@ export interface ProducerPerfPlan {
   readonly warmupRecords: number
   /** `Infinity` if there is no limit. */
   readonly recordsPerSecond: number
+  /** Returns the key of the record with the given index. */
+  readonly keys: (index: number) => string | null
   readonly payloads: Payloads
   readonly properties: Properties
   /** Null without transactions. */
@@ -79,7 +91,9 @@ export function producerPerfPlan(parsed: ParsedArguments, io: ToolIo): ProducerP
   const problem = findProblem(parsed)
   if (problem !== null) throw new ArgumentError(problem, usageOf(PRODUCER_PERF_TOOL, null))
   const { values } = parsed
-  const payloads = payloadsOf(parsed, io)
+  const seed = BigInt.asUintN(64, BigInt(textOf(values, 'random-seed') ?? 0))
+  const random = new SimRandom(Number(seed >> 32n), Number(BigInt.asUintN(32, seed)))
+  const payloads = payloadsOf(parsed, random, io)
   for (const [old, now] of DEPRECATED.filter(([name]) => values.has(name))) {
     io.out(
       `Option --${old} has been deprecated and will be removed in a future version. Use --${now} instead.`,
@@ -95,6 +109,7 @@ export function producerPerfPlan(parsed: ParsedArguments, io: ToolIo): ProducerP
     recordCount: Number(values.get('num-records')),
     warmupRecords: Math.max(0, Number(values.get('warmup-records') ?? 0)),
     recordsPerSecond: throughput < 0 ? Infinity : throughput,
+    keys: keysOf(parsed, random),
     payloads,
     properties,
     transactionDurationMs: 'transactional.id' in properties ? durationMs : null,
@@ -108,6 +123,7 @@ function findProblem({ values }: ParsedArguments): string | null {
   const checkPositive = (name: string): string | null =>
     Number(values.get(name) ?? 1) > 0 ? null : `--${name} should be greater than zero.`
   const hasConfigs = ['bootstrap-server', ...DEPRECATED.flat()].some((name) => values.has(name))
+  const hasKeys = (values.get('key-distribution') ?? 'none') !== 'none'
   const problems = [
     checkPositive('num-records'),
     Number(values.get('warmup-records') ?? 0) < Number(values.get('num-records'))
@@ -124,6 +140,13 @@ function findProblem({ values }: ParsedArguments): string | null {
     ),
     checkPositive('transaction-duration-ms'),
     checkPositive('reporting-interval'),
+    checkPositive('record-key-range'),
+    hasKeys && !values.has('record-key-range')
+      ? "--record-key-range is required when --key-distribution is 'range' or 'random'."
+      : null,
+    !hasKeys && values.has('record-key-range')
+      ? "--key-distribution must be 'range' or 'random' when --record-key-range is specified."
+      : null,
     // Kafka's tool blocks forever.
     Number(values.get('throughput')) === 0
       ? '--throughput should be greater than zero, or -1 for no limit.'
@@ -132,13 +155,24 @@ function findProblem({ values }: ParsedArguments): string | null {
   return problems.find((problem) => problem !== null) ?? null
 }
 
-function payloadsOf({ values }: ParsedArguments, io: ToolIo): Payloads {
+function keysOf({ values }: ParsedArguments, random: Random): ProducerPerfPlan['keys'] {
+  const count = Number(values.get('record-key-range'))
+  const distribution = values.get('key-distribution')
+  if (distribution === 'range') return (index) => String(index % count)
+  return distribution === 'random' ? () => String(random.below(count)) : () => null
+}
+
+function payloadsOf({ values }: ParsedArguments, random: Random, io: ToolIo): Payloads {
   const file = textOf(values, 'payload-file')
   const delimiter = textOf(values, 'payload-delimiter')
-  if (file !== null) return filePayloads(file, delimiter, io)
+  if (file !== null) return filePayloads(file, delimiter, random, io)
   if (delimiter !== null) io.err('warning: --payload-delimiter is ignored without --payload-file')
   if (values.has('payload-monotonic')) return monotonicPayloads
-  return randomPayloads(Number(values.get('record-size')), Number(values.get('num-records')))
+  return randomPayloads(
+    Number(values.get('record-size')),
+    Number(values.get('num-records')),
+    random,
+  )
 }
 
 function propertiesOf({ values, repeated }: ParsedArguments): Properties {

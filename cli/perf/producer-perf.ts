@@ -105,8 +105,9 @@ export class ProducerPerfTest implements PerfTest {
   #send(value: Buffer, startMs: number, timestampMs: number): void {
     const bytes = value.length
     const steadyStats = this.#steadyStats
+    const key = this.#plan.keys(this.#sentCount)
     this.#sentCount += 1
-    this.#producer.produce({ topic: this.#plan.topic, value, timestampMs }, (error) => {
+    this.#producer.produce({ topic: this.#plan.topic, key, value, timestampMs }, (error) => {
       this.#onSendComplete?.()
       this.#onSendComplete = null
       if (this.#isOver) return

@@ -50,6 +50,22 @@ async function readValues(topic: string, count: number): Promise<readonly string
 }
 
 describe('producer-perf-test', () => {
+  it('cycles through a range of keys, and repeats random keys and payloads for a seed', async () => {
+    const send = async (topic: string, flags: string) => {
+      await produce(
+        `--topic ${topic} --num-records 20 --record-size 8 --record-key-range 3 ${flags}`,
+      )
+      return (await read(topic, 20)).map(({ key, value }) => `${String(key)} ${String(value)}`)
+    }
+    const cycled = await send('cycled', '--key-distribution range')
+    expect(cycled.map((text) => text[0]).join('')).toBe('01201201201201201201')
+
+    const random = await send('seeded', '--key-distribution random --random-seed -5')
+    expect(new Set(random.map((text) => text[0]))).toEqual(new Set('012'))
+    expect(await send('same', '--key-distribution random --random-seed -5')).toEqual(random)
+    expect(await send('other', '--key-distribution random')).not.toEqual(random)
+  })
+
   it('sends every record in order through a small buffer', async () => {
     const { code, out, err } = await produce(
       '--topic counted --num-records 3000 --payload-monotonic --warmup-records 1000 --print-metrics ' +

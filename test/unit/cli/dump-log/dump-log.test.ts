@@ -1,4 +1,4 @@
-// Compares dump-log with the saved output of Kafka 4.3.1's tool, on files that Kafka wrote.
+// Compares dump-log with the saved output of Kafka 4.4.0's tool, on files that Kafka wrote.
 // `ROOT` in the saved output stands for the directory of the files.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

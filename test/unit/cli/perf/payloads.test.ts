@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { randomPayloads, splitPayloads } from '../../../../cli/perf/payloads.ts'
+import { SimRandom } from '../../../../src/sim/sim-random.ts'
 
 describe('splitPayloads', () => {
   it.each([
@@ -22,13 +23,13 @@ describe('splitPayloads', () => {
 
 describe('randomPayloads', () => {
   it('returns different capital letters of the given size', () => {
-    const payloads = randomPayloads(50, 100)
+    const payloads = randomPayloads(50, 100, SimRandom.ofSeed(0))
     const texts = Array.from({ length: 100 }, (_, index) => payloads(index).toString())
     expect(new Set(texts).size).toBe(100)
     expect(texts.filter((text) => !/^[A-Z]{50}$/.test(text))).toEqual([])
   })
 
   it('reuses a bounded pool in a long test', () => {
-    expect(randomPayloads(1000, 1e12)(1e12 - 1)).toHaveLength(1000)
+    expect(randomPayloads(1000, 1e12, SimRandom.ofSeed(0))(1e12 - 1)).toHaveLength(1000)
   })
 })
