@@ -12,6 +12,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     compose: async () => (await import('./commands/compose.ts')).composeCommand(),
     containers: async () => (await import('./commands/containers.ts')).containersCommand(),
     server: async () => (await import('./commands/server.ts')).serverCommand(),
+    'server-stop': async () => (await import('./commands/server-stop.ts')).serverStopCommand(),
     storage: async () => (await import('./commands/storage.ts')).storageCommand(),
     connect: async () => (await import('./commands/connect.ts')).connectCommand(),
     'connect-standalone': async () =>
@@ -32,6 +33,10 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       fromTool((await import('./commands/console-producer.ts')).consoleProducerTool),
     'console-consumer': async () =>
       fromTool((await import('./commands/console-consumer.ts')).consoleConsumerTool),
+    'verifiable-producer': async () =>
+      (await import('./commands/verifiable-producer.ts')).verifiableProducerCommand(),
+    'verifiable-consumer': async () =>
+      (await import('./commands/verifiable-consumer.ts')).verifiableConsumerCommand(),
     'get-offsets': async () => fromTool((await import('./commands/get-offsets.ts')).getOffsetsTool),
     'delete-records': async () =>
       fromTool((await import('./commands/delete-records.ts')).deleteRecordsTool),

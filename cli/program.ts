@@ -5,6 +5,7 @@ import { COMMANDS } from './commands.ts'
 import { VERSION } from './environment.ts'
 import { BriefHelpCommand } from './help/brief-help-command.ts'
 import { programHelp } from './help/brief-help.ts'
+import { resolveScript } from './kafka-scripts.ts'
 import { HIDDEN, redactText } from '../src/base/redaction.ts'
 import { checkOutputFlags } from './output-option.ts'
 
@@ -24,8 +25,16 @@ export function main(): Promise<void> {
 }
 
 /** Runs a command line and sets `process.exitCode`. */
-export async function run(argv: readonly string[]): Promise<void> {
+export async function run(given: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', ignoreClosedPipe)
+
+  const argv = withCommandName(given)
+  if ('problem' in argv) {
+    process.stderr.write(`kafkette: ${redactText(argv.problem)}\n`)
+    process.exitCode = USAGE
+    return
+  }
+
   const program = await createProgram(argv[2])
   try {
     await program.parseAsync(withoutUnknownHelp(argv))
@@ -64,6 +73,16 @@ function isNeeded(name: string, wanted: string): boolean {
 
 function isCommand(name: string): boolean {
   return Object.values(COMMANDS).some((commands) => Object.hasOwn(commands, name))
+}
+
+/** Replaces the name of one of Kafka's scripts with that of the command. */
+function withCommandName(argv: readonly string[]): readonly string[] | { problem: string } {
+  const at = argv[2] === 'help' ? 3 : 2
+  const [name, ...args] = argv.slice(at)
+  if (name === undefined || name.startsWith('-') || isCommand(name)) return argv
+
+  const target = resolveScript(name, args)
+  return 'problem' in target ? target : [...argv.slice(0, at), target.tool, ...target.args]
 }
 
 /** Commander suggests a command for `kafkette topcs`, but not for `kafkette help topcs`. */

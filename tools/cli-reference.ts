@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { BriefHelpCommand } from '../cli/help/brief-help-command.ts'
+import { MAIN_CLASSES, MISSING_SCRIPTS, SCRIPT_ALIASES } from '../cli/kafka-scripts.ts'
 import { ToolCommand } from '../cli/kafka-tool.ts'
 import { createProgram } from '../cli/program.ts'
 
@@ -24,7 +25,30 @@ Each section is the complete help of a command. The [guide](command-line.md) has
 | --- | --- | --- |
 ${rows.join('\n')}
 
+${scriptsSection()}
 ${program.commands.flatMap((command) => sections(command, [])).join('\n')}`
+}
+
+function scriptsSection(): string {
+  const rows = [
+    ...Object.entries(SCRIPT_ALIASES).map(([name, { tool, preset }]) => {
+      const option = preset === undefined ? '' : ` --${preset.option} ${preset.value}`
+      return `| \`${name}\` | Runs \`${tool}${option}\`. |`
+    }),
+    `| \`kafka-run-class\` | Accepts only these of Kafka's classes: ${[...MAIN_CLASSES.keys()].join(', ')}. |`,
+    ...Object.entries(MISSING_SCRIPTS).map(
+      ([name, reason]) => `| \`${name}\` | Not available. ${reason.replaceAll('"', '`')}. |`,
+    ),
+  ]
+  return `## Kafka's scripts
+
+The name of a script runs the command of that name: \`kafkette bin/kafka-topics.sh\` is \`kafkette topics\`.
+The directory, \`kafka-\`, \`.sh\` and \`.bat\` are optional. These scripts have no command of their own:
+
+| script | effect |
+| --- | --- |
+${rows.join('\n')}
+`
 }
 
 function sections(command: Command, parents: readonly string[]): readonly string[] {

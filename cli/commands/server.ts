@@ -42,13 +42,13 @@ Add --standalone for a single controller whose file does not set controller.quor
 KAFKA_* variables override the file, as in the apache/kafka image. Without a file, the node is
 configured by the variables of the apache/kafka, Confluent, Bitnami, Debezium or wurstmeister image.
 Without a file, or with CLUSTER_ID, a new node is formatted automatically.
-SIGTERM or Ctrl-C starts a controlled shutdown; a second signal exits immediately.
+SIGTERM, Ctrl-C or server-stop starts a controlled shutdown; a second signal exits immediately.
 Exit codes: 0 clean shutdown, 1 failed to start or crashed, 130 forced exit.
 `
 
 /** The equivalent of kafka-server-start.sh. */
 export function serverCommand(): ToolCommand {
-  const summary = "Run one broker and/or controller from Kafka's server.properties."
+  const summary = 'Run one broker and/or controller from server.properties (kafka-server-start.sh).'
   const names = OPTIONS.map(({ name }) => `--${name}`)
   return new ToolCommand('server', summary, names, serve, () => `${ABOUT}\n${optionHelp(OPTIONS)}`)
 }

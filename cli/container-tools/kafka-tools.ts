@@ -5,7 +5,7 @@ import {
   defineProgram,
   hasAuthorizer,
   NO_AUTHORIZER,
-  unsupported,
+  UnsupportedCall,
   type ClusterChange,
   type ProgramOutcome,
   type ContainerProgram,
@@ -13,9 +13,16 @@ import {
 } from '../../containers/programs/index.ts'
 import { present } from '../../src/base/assert.ts'
 import { messageOf } from '../../src/base/errors.ts'
+import {
+  hasOption,
+  MISSING_SCRIPTS,
+  resolveScript,
+  SCRIPT_ALIASES,
+  type ToolRun,
+} from '../kafka-scripts.ts'
 import { toolCommand, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { inContainer } from './container-host.ts'
-import { hasOption, translateOldOptions, type ToolRun } from './old-options.ts'
+import { translateOldOptions } from './old-options.ts'
 
 /** Only a tool that does all of its I/O through `toolHost` may be listed here. */
 const TOOLS: Readonly<Record<string, () => Promise<ToolCommand>>> = {
@@ -57,59 +64,39 @@ const TOOLS: Readonly<Record<string, () => Promise<ToolCommand>>> = {
   transactions: async () => (await import('../commands/transactions.ts')).transactionsCommand(),
   'producer-perf-test': async () =>
     (await import('../commands/producer-perf-test.ts')).producerPerfTestCommand(),
+  'verifiable-producer': async () =>
+    (await import('../commands/verifiable-producer.ts')).verifiableProducerCommand(),
+  'verifiable-consumer': async () =>
+    (await import('../commands/verifiable-consumer.ts')).verifiableConsumerCommand(),
 }
 
-/** The main classes that scripts pass to kafka-run-class. */
-const CLASSES: ReadonlyMap<string, string> = new Map([
-  ['AclCommand', 'acls'],
-  ['ConfigCommand', 'configs'],
-  ['ConsoleConsumer', 'console-consumer'],
-  ['ConsoleProducer', 'console-producer'],
-  ['GetOffsetShell', 'get-offsets'],
-  ['TopicCommand', 'topics'],
-])
-
-const SCHEMA_CLASSES = {
-  avro: 'Avro',
-  'json-schema': 'json.JsonSchema',
-  protobuf: 'protobuf.Protobuf',
-}
+const RUNNABLE_ALIASES = Object.entries(SCRIPT_ALIASES).filter(([, { tool }]) => tool in TOOLS)
+/** The shell's own command starts the server of a ZooKeeper container. */
+const MISSING = Object.keys(MISSING_SCRIPTS).filter((name) => name !== 'zookeeper-server-start')
 
 export const KAFKA_TOOLS: Readonly<Record<string, ContainerProgram>> = Object.fromEntries([
-  ...Object.keys(TOOLS).map((tool) => [`kafka-${tool}`, kafkaTool((args) => ({ tool, args }))]),
-  ...Object.entries(SCHEMA_CLASSES).flatMap(([format, prefix]) => [
-    [
-      `kafka-${format}-console-producer`,
-      schemaTool('console-producer', 'line-reader', `${prefix}MessageReader`),
-    ],
-    [
-      `kafka-${format}-console-consumer`,
-      schemaTool('console-consumer', 'formatter', `${prefix}MessageFormatter`),
-    ],
-  ]),
-  ['kafka-run-class', kafkaTool(selectClass)],
+  ...Object.keys(TOOLS).map((tool) => [`kafka-${tool}`, kafkaScript(tool)]),
+  ...RUNNABLE_ALIASES.map(([name]) => [name, withDefaultRegistry(kafkaScript(name))]),
+  ...MISSING.map((name) => [name, kafkaScript(name)]),
+  ['kafka-run-class', kafkaScript('kafka-run-class')],
 ])
 
-function kafkaTool(select: (args: readonly string[]) => ToolRun): ContainerProgram {
-  return defineProgram((call, outcome) => runKafkaTool(call, select(call.args), outcome))
+function kafkaScript(name: string): ContainerProgram {
+  return defineProgram(async (call, outcome) => {
+    const target = resolveScript(name, call.args)
+    if ('tool' in target && target.tool in TOOLS) return runKafkaTool(call, target, outcome)
+
+    const problem = 'problem' in target ? target.problem : `Kafkette cannot run ${target.tool} here`
+    // An unknown class may change the cluster, so the script must not continue without it.
+    if (name === 'kafka-run-class') throw new UnsupportedCall(problem)
+    return call.skip(problem)
+  })
 }
 
-/** Confluent's scripts add a class and the default registry URL to a console tool's options. */
-function schemaTool(tool: string, option: string, className: string): ContainerProgram {
-  const program = kafkaTool((args) => ({
-    tool,
-    args: hasOption(args, option)
-      ? args
-      : [`--${option}=io.confluent.kafka.formatter.${className}`, ...args],
-  }))
+/** Confluent's scripts add the default registry URL to a console tool's options. */
+function withDefaultRegistry(program: ContainerProgram): ContainerProgram {
   return (call) =>
     program({ ...call, env: { ...call.env, SCHEMA_REGISTRY_URL: 'http://localhost:8081' } })
-}
-
-function selectClass([className = '', ...args]: readonly string[]): ToolRun {
-  const tool = CLASSES.get(className.replace(/^(org\.apache\.)?kafka\.(\w+\.)+/, ''))
-  if (tool === undefined) throw unsupported(`kafka-run-class ${className}`)
-  return { tool, args }
 }
 
 async function runKafkaTool(
@@ -117,6 +104,9 @@ async function runKafkaTool(
   given: ToolRun,
   outcome: ProgramOutcome,
 ): Promise<number> {
+  if (given.tool.startsWith('verifiable-') && !hasOption(given.args, 'max-messages', 'help'))
+    return call.skip(`kafka-${given.tool} would never exit without --max-messages`)
+
   outcome.change = changeOf(given)
   if (
     given.tool === 'console-consumer' &&

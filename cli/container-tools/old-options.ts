@@ -9,11 +9,7 @@ import {
 } from '../../containers/programs/index.ts'
 import { compareReleases, DEFAULT_RELEASE, type ReleaseName } from '../../fixture/internal.ts'
 import { parseConfigs } from '../configs/config-changes.ts'
-
-export interface ToolRun {
-  readonly tool: string
-  readonly args: readonly string[]
-}
+import { hasOption, isOption, type ToolRun } from '../kafka-scripts.ts'
 
 export interface Translation {
   /** One old command can take several requests that a current tool does not combine. */
@@ -75,14 +71,6 @@ export function translateOldOptions(
   const server = ['--bootstrap-server', superUser.properties['bootstrap.servers'] ?? '']
   const runs = splitRequests(tool, args).map((run) => ({ ...run, args: [...server, ...run.args] }))
   return { runs, superUser }
-}
-
-export function hasOption(args: readonly string[], ...names: readonly string[]): boolean {
-  return args.some((word) => names.some((name) => isOption(word, name)))
-}
-
-function isOption(word: string, name: string): boolean {
-  return /^--?([^=]+)/.exec(word)?.[1] === name
 }
 
 /** Null for a tag such as `latest`, since the script may have been written for any release. */

@@ -46,8 +46,7 @@ Teaching           kafkette demo
 ${wrap(`Commands: ${OWN_COMMANDS.join(', ')}`)}
 ${wrap(`Kafka's tools: ${kafkaTools.join(', ')}`)}
 
-"kafkette help COMMAND" shows options, and --help-all describes every command.
-Run "kafkette docs" for the manual, or "kafkette docs tutorial" to get started.`
+Run "kafkette docs" for the manual, "help COMMAND" for options, or --help-all.`
 }
 
 export const START_HELP = `Usage: kafkette start [options] [-- COMMAND...]

@@ -8,9 +8,10 @@ import { colors } from '../../src/real/colors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { prepareReadyFile } from '../own-service.ts'
 import { printError, printWarning } from '../print-problem.ts'
-import { listenForShutdown } from '../shutdown.ts'
+import { listenForShutdown, type StopRequest } from '../shutdown.ts'
 import { keepHeapSmall } from '../small-heap.ts'
 import { loggingFromVariables } from './kafka-variables.ts'
+import { RunningServer } from './running-servers.ts'
 import { loadServerSettings, type ServerSettings } from './server-properties.ts'
 import { startNode } from './start-node.ts'
 
@@ -53,6 +54,8 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     explain(error)
     return FAILED
   }
+  // A container is stopped from outside, and may have no writable home directory.
+  if (options.container === null) register(server, stop)
   const death = server.died.then((error) => {
     explain(error)
     process.exit(FAILED)
@@ -78,6 +81,21 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   say(options, 'stopped')
   // Open peer connections would otherwise keep the process alive.
   process.exit(0)
+}
+
+function register(server: ServerNode, stop: StopRequest): void {
+  try {
+    const node = { nodeId: server.nodeId, roles: rolesOf(server) }
+    RunningServer.register(node, () => stop.request('server-stop'))
+  } catch (error) {
+    printWarning(
+      `server-stop will not find this node: ${messageOf(error)}; set XDG_CACHE_HOME to a writable directory`,
+    )
+  }
+}
+
+function rolesOf({ plan: { roles } }: ServerNode): readonly string[] {
+  return [...(roles.isBroker ? ['broker'] : []), ...(roles.isController ? ['controller'] : [])]
 }
 
 /** Returns false if startup fails. The error is reported through `server.died`. */
@@ -158,10 +176,7 @@ function readyText(
   startMs: number,
 ): string {
   const { nodeId, clusterId, directory, plan } = server
-  const roles = [
-    ...(plan.roles.isBroker ? ['broker'] : []),
-    ...(plan.roles.isController ? ['controller'] : []),
-  ]
+  const roles = rolesOf(server)
   const advertised = [...plan.advertised].map(([name, { host, port }]) => ({ name, host, port }))
   const bootstrap = advertised.map(({ host, port }) => `${host}:${port}`)
   if (isJson) {
