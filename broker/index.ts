@@ -44,7 +44,11 @@ export { isInternalTopic } from './metadata/topic-name.ts'
 export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/leader-logs.ts'
 export { BROKER_RESTRICTIONS, checkBrokerRestriction } from './config/restriction-checks.ts'
 export { listenerPlan, type ListenerPlan } from './config/listener-config.ts'
-export { writeBootstrapCheckpoint, type ScramCredential } from './storage/bootstrap-checkpoint.ts'
+export {
+  writeBootstrapCheckpoint,
+  writeInitialVoters,
+  type ScramCredential,
+} from './storage/bootstrap-checkpoint.ts'
 export { METADATA_VERSION } from './metadata/features.ts'
 export { logPathsOf } from './config/log-paths.ts'
 export { META_FILE, readMeta, writeMeta } from './storage/node-identity.ts'
@@ -97,11 +101,10 @@ export { POLICY_SETTING, policyOf } from './config/policy/policy-setting.ts'
 export { endpointNamed } from './metadata/cluster-image.ts'
 export { uncappedApis } from './node/node-services.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-copies.ts'
-export { controllerNetwork } from './node/peer-networks.ts'
-export { findVoters, type VoterSearch } from './node/voter-discovery.ts'
 export {
-  readVotersCheckpoint,
-  writeVotersCheckpoint,
-  type DynamicVoter,
-} from './storage/voters-checkpoint.ts'
+  SUPPORTED_KRAFT_VERSIONS,
+  VoterSet,
+  type Endpoint,
+  type Voter,
+} from './controller/quorum/voter-set.ts'
 export { STANDARD_AUTHORIZER } from './authorizer/authorizer-config.ts'

@@ -57,7 +57,7 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
   ),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.raft.handleFetch(context.apiVersion, request, respond)
+      context.services.raft.handleFetch(context.apiVersion, context.listenerName, request, respond)
       return
     }
     const usesState = context.apiVersion >= REPLICA_STATE_VERSION

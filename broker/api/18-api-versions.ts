@@ -5,6 +5,7 @@
 // Added: v3 client software name and version, features; v4 features with minimum version 0; v5
 //   expected cluster and node, with REBOOTSTRAP_REQUIRED on a mismatch (KIP-1242).
 // Not done: no known gaps.
+import { KRAFT_VERSION } from '../../src/base/feature-levels.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   apiVersionsApi,
@@ -12,7 +13,7 @@ import {
   type ApiVersionsResponse,
 } from '../../src/wire/messages/18-api-versions.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
-import { finalizedLevels, supportedFeatures } from '../release/release-features.ts'
+import { finalizedLevels, highestLevelOf, supportedFeatures } from '../release/release-features.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
 import type { HandlerOf, RequestContext, Respond } from './request-context.ts'
 
@@ -60,7 +61,15 @@ function hasSoftwareNames(request: ApiVersionsRequest): boolean {
 function respondWithVersions(context: RequestContext, respond: Respond<ApiVersionsResponse>): void {
   const { services, listener, apiVersion } = context
   const image = services.image()
-  const finalized = finalizedLevels(services.config, image).map(({ name, level }) => ({
+  const kraftLevel = Math.min(
+    services.raft.kraftVersion,
+    highestLevelOf(services.release, KRAFT_VERSION),
+  )
+  const levels = [
+    ...finalizedLevels(services.config, image),
+    ...(kraftLevel > 0 ? [{ name: KRAFT_VERSION, level: kraftLevel }] : []),
+  ]
+  const finalized = levels.map(({ name, level }) => ({
     name,
     minVersionLevel: level,
     maxVersionLevel: level,

@@ -83,6 +83,19 @@ function brokers({ services, listenerName }: RequestContext, withFenced: boolean
   return endpoints.sort((a, b) => (a.brokerId ?? 0) - (b.brokerId ?? 0))
 }
 
-function controllers({ services }: RequestContext): Endpoint[] {
-  return services.voters.map(({ nodeId, host, port }) => ({ brokerId: nodeId, host, port }))
+/** As in Kafka, this includes registered controllers that are not voters. */
+function controllers({ services, listenerName }: RequestContext): Endpoint[] {
+  const { membership } = services.raft
+  const registered = services.image().controllers
+  const ids = new Set([...membership.voters.ids, ...registered.keys()])
+
+  return [...ids]
+    .sort((a, b) => a - b)
+    .flatMap((id) => {
+      const address =
+        membership.addressOf(id, listenerName) ??
+        endpointNamed(registered.get(id)?.listeners ?? [], listenerName) ??
+        membership.addressOf(id)
+      return address === null ? [] : { brokerId: id, host: address.host, port: address.port }
+    })
 }

@@ -47,8 +47,6 @@ export interface NodeServices {
   readonly authorizer: Authorizer | null
   readonly clock: Clock
   readonly events: EventSink
-  /** The quorum voters and their controller listener addresses. */
-  readonly voters: readonly (Address & { readonly nodeId: number })[]
   /** The committed metadata. */
   readonly image: () => MetadataImage
   readonly replicas: ReplicaManager

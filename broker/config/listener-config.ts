@@ -1,6 +1,7 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'
+import type { Endpoint, StaticVoter } from '../controller/quorum/voter-set.ts'
 
 /** One entry of `listeners`: `NAME://host:port`. */
 export interface NamedListener {
@@ -25,14 +26,17 @@ export interface ListenerPlan {
   readonly advertised: ReadonlyMap<string, Address>
   /** Null on a controller-only node. */
   readonly interBrokerName: string | null
-  /** The voters in controller.quorum.voters, with their controller listener addresses. */
-  readonly voters: readonly (Address & { readonly nodeId: number })[]
+  /** The addresses at which other nodes reach `controllers`. The host is empty if none is given. */
+  readonly controllerEndpoints: readonly Endpoint[]
+  /** The entries of controller.quorum.voters. Empty for a dynamic quorum. */
+  readonly voters: readonly StaticVoter[]
 }
 
 const LISTENER = /^([\w-]+):\/\/(\[[^\]]+\]|[^:]*):(\d+)$/
 const VOTER = /^(\d+)@(\[[^\]]+\]|[^:]+):(\d+)$/
 const MAX_PORT = 65_535
 const PLAINTEXT = 'PLAINTEXT'
+const WILDCARD_HOSTS: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
 export interface NodeRoles {
   readonly isBroker: boolean
@@ -62,6 +66,7 @@ export function listenerPlan(config: Config): ListenerPlan {
     controllers: listeners.filter(({ name }) => controllerNames.includes(name)),
     advertised,
     interBrokerName,
+    controllerEndpoints: controllerEndpoints(config, endpoints.controllers, voters),
     voters,
   }
 }
@@ -86,8 +91,6 @@ export function advertisedEndpoints({ brokers, advertised }: ListenerPlan): read
     securityProtocol: SECURITY_PROTOCOLS[protocol],
   }))
 }
-
-type Endpoint = Omit<NamedListener, 'protocol'>
 
 interface Listeners {
   readonly brokers: readonly Endpoint[]
@@ -155,10 +158,26 @@ function advertisedListeners(
         `advertised.listeners: "${name}" must be one of the configured listeners: ${config.list('listeners').join(', ')}`,
       )
     }
-    // Controller addresses come from controller.quorum.voters and are not advertised.
     if (!isQuorum) advertised.set(name, { host, port })
   }
   return advertised
+}
+
+/** A static voter's first listener has the address that the other nodes are configured with. */
+function controllerEndpoints(
+  config: Config,
+  controllers: readonly Endpoint[],
+  voters: readonly StaticVoter[],
+): readonly Endpoint[] {
+  const advertised = parseListeners(config, 'advertised.listeners')
+  const voter = voters.find(({ nodeId }) => nodeId === config.int('node.id'))
+
+  return controllers.map((listener) => {
+    const { name } = listener
+    const configured = name === controllerListener(config).name ? voter : undefined
+    const { host, port } = configured ?? advertised.find((each) => each.name === name) ?? listener
+    return { name, host: WILDCARD_HOSTS.has(host) ? '' : host, port }
+  })
 }
 
 function interBrokerListener(config: Config, brokers: readonly Endpoint[]): string {
@@ -194,13 +213,14 @@ function configuredInterBrokerName(config: Config): string | null {
   )
 }
 
-/** With a static quorum (kraft.version 0), a node is a voter exactly if it is a controller. */
+/** In controller.quorum.voters, a node is listed exactly if it is a controller. */
 function validateVoters(
   config: Config,
   { isController }: NodeRoles,
   voters: ListenerPlan['voters'],
 ): void {
   if (voters.length === 0) {
+    if (config.list('controller.quorum.bootstrap.servers').length > 0) return
     throw new ConfigError(
       'If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap ' +
         'controllers or controller.quorum.voters must contain a parseable set of controllers.',

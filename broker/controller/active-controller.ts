@@ -91,8 +91,9 @@ export class ActiveController {
     return this.#options.context
   }
 
+  /** The quorum may have written control records since the last batch. */
   get nextOffset(): Offset {
-    return this.#lastOffset + 1
+    return this.context.quorum.logEndOffset
   }
 
   /** Writes the first batch of the epoch. Returns false if this node is no longer the leader. */

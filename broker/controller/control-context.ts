@@ -5,6 +5,7 @@ import type { Random } from '../../src/ports/random.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
+import type { Raft } from './quorum/raft.ts'
 import type { TopicPolicy } from './topic-policy.ts'
 import { releaseOf } from '../release/release.ts'
 import { apiError, type ApiError } from './controller-result.ts'
@@ -40,6 +41,12 @@ export interface ConfigRules {
   describeTopic(overrides: ReadonlyMap<string, string>): readonly TopicConfigEntry[]
 }
 
+/** The quorum keeps kraft.version and the voters in control records, which the image lacks. */
+export type QuorumControl = Pick<
+  Raft,
+  'logEndOffset' | 'kraftVersion' | 'canUpgradeKRaftVersion' | 'upgradeKRaftVersion'
+>
+
 /** The input of a controller operation. An operation must not modify the image. */
 export interface ControlContext {
   readonly nodeId: BrokerId
@@ -49,6 +56,7 @@ export interface ControlContext {
   readonly policy?: TopicPolicy | null
   readonly random: Random
   readonly image: MetadataImage
+  readonly quorum: QuorumControl
   /** See `NodeOptions.hasExited`. */
   readonly hasExited?: (broker: BrokerId) => boolean
   /** See `NodeOptions.initialLeaderEpoch`. */

@@ -66,8 +66,9 @@ export function updateFeatures(
       return { records: [], response: apiError(ErrorCode.INVALID_UPDATE_VERSION, message) }
     }
 
-    const isChange = update.maxVersionLevel !== featureLevel(context.config, context.image, name)
-    if (isChange && name !== KRAFT_VERSION) changes.set(name, update.maxVersionLevel)
+    if (update.maxVersionLevel !== currentLevel(context, name)) {
+      changes.set(name, update.maxVersionLevel)
+    }
   }
 
   const results = [...updates.keys()].map((feature) => ({
@@ -75,13 +76,25 @@ export function updateFeatures(
     ...(failures.get(feature) ?? success),
   }))
   return {
-    records: request.validateOnly ? [] : levelRecords(context, changes),
+    records: request.validateOnly ? [] : applyChanges(context, changes),
     response: {
       errorCode: ErrorCode.NONE,
       errorMessage: null,
       ...(hasResults ? { results } : {}),
     },
   }
+}
+
+/** The quorum writes kraft.version itself. A NoOpRecord makes the response wait for that commit. */
+function applyChanges(
+  context: ControlContext,
+  changes: ReadonlyMap<string, number>,
+): readonly MetadataRecord[] {
+  if (!changes.has(KRAFT_VERSION)) return levelRecords(context, changes)
+
+  context.quorum.upgradeKRaftVersion()
+  const others = new Map([...changes].filter(([name]) => name !== KRAFT_VERSION))
+  return [...levelRecords(context, others), metadataRecord('NoOpRecord', {})]
 }
 
 function levelRecords(
@@ -128,11 +141,10 @@ function validateUpdate(
     return invalid('The controller does not support the given upgrade type.')
   }
   if (requested < 0) return invalid('A feature version cannot be less than 0.')
-  if (isKRaftUpgrade(context, update)) return null
 
   const unsupported = reasonNotSupported(context, feature, requested)
   if (unsupported !== null) return invalid(unsupported)
-  const current = featureLevel(context.config, context.image, feature)
+  const current = currentLevel(context, feature)
   if (requested < current && upgradeType === UpgradeType.UPGRADE) {
     return invalid(
       "Can't downgrade the version of this feature without setting the upgrade type to " +
@@ -141,6 +153,11 @@ function validateUpdate(
   }
   if (requested > current && upgradeType !== UpgradeType.UPGRADE) {
     return invalid("Can't downgrade to a newer version.")
+  }
+  if (feature === KRAFT_VERSION) {
+    if (requested < current) return invalid("Can't downgrade the version of this feature.")
+    if (requested === current || context.quorum.canUpgradeKRaftVersion) return null
+    return `Invalid upgrade of ${feature} to KRAFT_VERSION_${requested} because not all of the voters support it`
   }
   if (feature !== METADATA_VERSION) {
     const unmet = findUnmetDependency({ name: feature, level: requested }, metadataLevel)
@@ -155,15 +172,8 @@ function validateUpdate(
   return `Unsupported metadata.version downgrade from ${current} to ${requested}. ${reason}`
 }
 
-/**
- * Kafka's tool includes kraft.version in the levels of every release. Rejecting it would fail the
- * whole request, so it is accepted without effect.
- */
-function isKRaftUpgrade({ config }: ControlContext, update: FeatureUpdate): boolean {
-  if (update.feature !== KRAFT_VERSION || update.maxVersionLevel > 1) return false
-
-  const { table } = releaseOf(config)
-  return table === null || table.features[KRAFT_VERSION]?.max === 1
+function currentLevel({ config, image, quorum }: ControlContext, feature: string): number {
+  return feature === KRAFT_VERSION ? quorum.kraftVersion : featureLevel(config, image, feature)
 }
 
 /** Every node must support the level. A node supports an unlisted feature only at level 0. */

@@ -1,4 +1,4 @@
-import { METADATA_VERSION } from '../../src/base/feature-levels.ts'
+import { KRAFT_VERSION, METADATA_VERSION } from '../../src/base/feature-levels.ts'
 
 export { METADATA_VERSION }
 /** The initial level for a new cluster. */
@@ -49,6 +49,7 @@ export function initialFeatures(
 /** The feature ranges of the default release. */
 export const SUPPORTED_FEATURES = [
   { name: METADATA_VERSION, minSupportedVersion: 7, maxSupportedVersion: METADATA_VERSION_LEVEL },
+  { name: KRAFT_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },
   { name: TRANSACTION_VERSION, minSupportedVersion: 0, maxSupportedVersion: 2 },
   { name: GROUP_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },

@@ -1,9 +1,10 @@
+import { present } from '../../src/base/assert.ts'
 import { randomUuid } from '../../src/base/uuid.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { controllerRegistrationApi } from '../../src/wire/messages/70-controller-registration.ts'
 import { SECURITY_PROTOCOLS, type ListenerPlan } from '../config/listener-config.ts'
-import type { SupportedFeature } from '../metadata/cluster-image.ts'
+import { findEndpoint } from '../controller/quorum/voter-set.ts'
 import { supportedFeatures } from '../release/release-features.ts'
 import type { Release } from '../release/release.ts'
 import { ControllerChannel } from '../server/controller-channel.ts'
@@ -23,8 +24,9 @@ const RETRY_MS = 20
 
 /**
  * Registers a controller's feature ranges (KIP-919), so that the active controller does not finalize
- * a level that a standby lacks. Unlike Kafka's, a controller registers only if that tells the active
- * controller something new: it has an older release and no broker role, or its registration is stale.
+ * a level that a standby lacks. A static quorum of the default release starts without that exchange.
+ * A controller registers if it has an older release and no broker role, if the quorum is dynamic, or
+ * if another one has registered, as Kafka's always do and expect of the others.
  */
 export class ControllerRegistrar {
   readonly #options: ControllerRegistrarOptions
@@ -37,10 +39,7 @@ export class ControllerRegistrar {
 
   /** Call when the image has reached the high watermark. A rejected request is then sent again. */
   onCaughtUp(): void {
-    if (this.#state !== 'idle') return
-
-    if (this.#isNeeded()) this.#register()
-    else this.#state = 'done'
+    if (this.#state === 'idle' && this.#isNeeded()) this.#register()
   }
 
   close(): void {
@@ -49,12 +48,10 @@ export class ControllerRegistrar {
   }
 
   #isNeeded(): boolean {
-    const { nodeId, release, plan, quorum } = this.#options
-    if (plan.voters.length === 1) return false
+    const { release, plan, quorum } = this.#options
+    if (quorum.raft.kraftVersion > 0 || quorum.publisher.image.controllers.size > 0) return true
 
-    const registered = quorum.publisher.image.controllers.get(nodeId)
-    if (registered === undefined) return !release.isDefault && !plan.roles.isBroker
-    return describeRanges(registered.features) !== describeRanges(supportedFeatures(release))
+    return plan.voters.length > 1 && !release.isDefault && !plan.roles.isBroker
   }
 
   #register(): void {
@@ -68,15 +65,13 @@ export class ControllerRegistrar {
       retryBackoffMs: RETRY_MS,
     })
 
-    const voter = plan.voters.find((each) => each.nodeId === nodeId)
+    const { endpoints } = quorum.raft.membership.ownVoter
     const request = {
       controllerId: nodeId,
       incarnationId: randomUuid((count) => ports.random.bytes(count)),
       features: [...supportedFeatures(release)],
-      listeners: plan.controllers.map(({ name, host, port, protocol }) => ({
-        name,
-        host: voter?.host ?? host,
-        port,
+      listeners: plan.controllers.map(({ name, protocol }) => ({
+        ...present(findEndpoint(endpoints, name), `the endpoint of ${name}`),
         securityProtocol: SECURITY_PROTOCOLS[protocol],
       })),
     }
@@ -89,10 +84,4 @@ export class ControllerRegistrar {
       else this.#state = 'idle'
     })
   }
-}
-
-function describeRanges(features: readonly SupportedFeature[]): string {
-  return features
-    .map((each) => `${each.name}:${each.minSupportedVersion}-${each.maxSupportedVersion}`)
-    .join()
 }

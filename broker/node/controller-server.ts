@@ -41,6 +41,7 @@ export class ControllerServer {
       clock: ports.clock,
       random: ports.random.fork('controller'),
       events: ports.events,
+      quorum: options.quorum().raft,
       append: (epoch, records) => options.quorum().raft.append(epoch, records),
       features: initialFeatures(readBootstrapFeatures(ports.disk) ?? defaultFeatures(config)),
       credentials: readBootstrapCredentials(ports.disk),

@@ -2,10 +2,10 @@ import { present } from '../../src/base/assert.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { API_ROUTES } from '../api/index.ts'
 import type { Authorizer } from '../authorizer/authorizer.ts'
+import type { ListenerPlan } from '../config/listener-config.ts'
 import type { BrokerConfigs } from '../config/broker-configs.ts'
 import type { BrokerServer } from './broker-server.ts'
 import type { ControllerServer } from './controller-server.ts'
-import type { ListenerPlan } from '../config/listener-config.ts'
 import type { RaftManager } from './raft-manager.ts'
 import { createNodeQuotas, type NodeQuotas } from '../quota/node-quotas.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
@@ -37,7 +37,7 @@ export interface NodeServicesOptions {
  * accessing the component of a role that the node lacks is an assertion failure.
  */
 export function nodeServices(options: NodeServicesOptions): NodeServices {
-  const { nodeId, clusterId, brokerConfigs, plan, ports, quorum } = options
+  const { nodeId, clusterId, brokerConfigs, ports, quorum } = options
   const { release } = brokerConfigs
   const broker = (): BrokerServer => present(options.broker, 'the broker role')
   const served: Record<ListenerKind, readonly ServedApi[]> = {
@@ -57,7 +57,6 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     brokerLoggers: new BrokerLoggers(brokerConfigs.live.list('kafkette.log.levels'), ports.events),
     clock: ports.clock,
     events: ports.events,
-    voters: plan.voters,
     image: () => quorum.publisher.image,
     raft: quorum.raft,
     get replicas() {

@@ -103,7 +103,7 @@ export class BrokerNode {
     this.#quorum = new RaftManager({
       ...common,
       ports: { ...ports, network: toControllers },
-      voters: this.#plan.voters,
+      plan: this.#plan,
       isCleanStart: previousBrokerEpoch !== null,
       listener: this.#quorumListener(),
     })

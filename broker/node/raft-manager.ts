@@ -1,11 +1,13 @@
 import type { Config } from '../../src/base/config-def.ts'
 import type { LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
+import { parseAddresses } from '../../src/client/client-ports.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { openMetadataLog, type MetadataLog } from '../controller/quorum/metadata-log.ts'
 import { Raft, type CommittedBatch, type CommittedSnapshot } from '../controller/quorum/raft.ts'
-import type { ListenerPlan } from '../config/listener-config.ts'
+import type { QuorumSettings } from '../controller/quorum/raft-options.ts'
+import { controllerListener, type ListenerPlan } from '../config/listener-config.ts'
 import { SnapshotGenerator } from './snapshot-generator.ts'
 import { metadataSyncError } from '../controller/quorum/raft-log.ts'
 import type { SnapshotId } from '../controller/quorum/snapshot-files.ts'
@@ -13,16 +15,18 @@ import type { PartitionLog } from '../log/partition-log.ts'
 import { SLICE_BYTES_CONFIG } from '../log/work-budget.ts'
 import { MetadataPublisher } from '../metadata/publisher.ts'
 import { QuorumTransport } from '../server/raft-transport.ts'
+import { readInitialVoters } from '../storage/bootstrap-checkpoint.ts'
 
 /** The maximum fetch wait, as a fraction of the fetch timeout. */
 const MAX_WAIT_FRACTION = 0.45
+const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers'
 
 export interface RaftManagerOptions {
   readonly nodeId: number
   readonly clusterId: string
   readonly directoryId: Uuid
   readonly config: Config
-  readonly voters: ListenerPlan['voters']
+  readonly plan: ListenerPlan
   readonly isCleanStart: boolean
   readonly ports: NodePorts
   readonly listener: QuorumListener
@@ -40,7 +44,7 @@ export interface QuorumListener {
 
 /**
  * Owns a node's replica of the metadata log and the image built from it. Every node has one:
- * controllers are voters and broker-only nodes are observers.
+ * brokers are observers, and so are controllers that are not among the voters.
  */
 export class RaftManager {
   readonly raft: Raft
@@ -76,8 +80,8 @@ export class RaftManager {
 
   /** The address of the active controller; null while the leader is unknown. */
   leaderAddress(): Address | null {
-    const leader = this.#options.voters.find(({ nodeId }) => nodeId === this.raft.leaderId)
-    return leader === undefined ? null : { host: leader.host, port: leader.port }
+    const leader = this.raft.membership.addressOf(this.raft.leaderId)
+    return leader === null ? null : { host: leader.host, port: leader.port }
   }
 
   /** Whether the leader is known and the image has reached the high watermark. */
@@ -101,20 +105,17 @@ export class RaftManager {
   #createTransport(): QuorumTransport {
     const { nodeId, ports } = this.#options
     const { network, clock } = ports
-    const voters = new Map<number, Address>()
-    for (const { nodeId: id, host, port } of this.#options.voters) voters.set(id, { host, port })
-    return new QuorumTransport({ network, clock, clientId: `raft-client-${nodeId}`, voters })
+    return new QuorumTransport({ network, clock, clientId: `raft-client-${nodeId}` })
   }
 
   #createRaft(): Raft {
-    const { nodeId, clusterId, directoryId, config, voters, ports, listener } = this.#options
+    const { nodeId, clusterId, directoryId, config, ports, listener } = this.#options
     const { random, store, events } = ports
     return new Raft({
       nodeId,
       clusterId,
       directoryId,
-      voters,
-      listenerName: config.list('controller.listener.names')[0]?.toUpperCase(),
+      quorum: this.#quorumSettings(),
       config: {
         electionTimeoutMs: config.int('controller.quorum.election.timeout.ms'),
         electionBackoffMaxMs: config.int('controller.quorum.election.backoff.max.ms'),
@@ -122,6 +123,7 @@ export class RaftManager {
         requestTimeoutMs: config.int('controller.quorum.request.timeout.ms'),
         retryBackoffMs: config.int('controller.quorum.retry.backoff.ms'),
         fetchMaxWaitMs: fetchMaxWaitMs(config),
+        autoJoin: config.boolean('controller.quorum.auto.join.enable'),
       },
       sliceBytes: config.int(SLICE_BYTES_CONFIG),
       clock: ports.clock.steady,
@@ -139,6 +141,17 @@ export class RaftManager {
         onFault: (error) => listener.onFault(error),
       },
     })
+  }
+
+  #quorumSettings(): QuorumSettings {
+    const { config, plan, ports } = this.#options
+    return {
+      staticVoters: plan.voters,
+      initialVoters: readInitialVoters(ports.disk),
+      bootstrapServers: parseAddresses(config.list(BOOTSTRAP_SERVERS), BOOTSTRAP_SERVERS),
+      listenerName: controllerListener(config).name,
+      endpoints: plan.controllerEndpoints,
+    }
   }
 
   #onCommit(batches: readonly CommittedBatch[]): void {

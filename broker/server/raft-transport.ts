@@ -9,14 +9,12 @@ export interface QuorumTransportOptions {
   readonly network: Network
   readonly clock: Clock
   readonly clientId: string
-  /** Controller listener of each voter, by node id. */
-  readonly voters: ReadonlyMap<number, Address>
 }
 
-/** Keeps one connection to each voter, opened on demand and reopened after a failure. */
+/** Keeps one connection to each controller, opened on demand and reopened after a failure. */
 export class QuorumTransport implements RaftTransport {
   readonly #options: QuorumTransportOptions
-  readonly #connections = new Map<number, ClientConnection>()
+  readonly #connections = new Map<string, ClientConnection>()
   #isClosed = false
 
   constructor(options: QuorumTransportOptions) {
@@ -24,21 +22,20 @@ export class QuorumTransport implements RaftTransport {
   }
 
   send<Req, Res>(
-    toNodeId: number,
+    to: Address,
     api: Api<Req, Res>,
     version: number,
     body: Input<Req>,
     timeoutMs: number,
     done: (error: Error | null, response: Res | null) => void,
   ): void {
-    const address = this.#options.voters.get(toNodeId)
-    if (address === undefined || this.#isClosed) {
-      this.#options.clock.after(0, 'quorum-transport.unknown', () => {
-        done(new ConnectionError(`Node ${toNodeId} is not a reachable voter`), null)
+    if (this.#isClosed) {
+      this.#options.clock.after(0, 'quorum-transport.closed', () => {
+        done(new ConnectionError('The node is shutting down'), null)
       })
       return
     }
-    this.#connectionTo(toNodeId, address).request(api, version, body, timeoutMs, done)
+    this.#connectionTo(to).request(api, version, body, timeoutMs, done)
   }
 
   close(): void {
@@ -48,20 +45,21 @@ export class QuorumTransport implements RaftTransport {
     for (const connection of connections) connection.close()
   }
 
-  #connectionTo(nodeId: number, address: Address): ClientConnection {
-    const existing = this.#connections.get(nodeId)
+  #connectionTo({ host, port }: Address): ClientConnection {
+    const key = `${host}:${port}`
+    const existing = this.#connections.get(key)
     if (existing !== undefined) return existing
     const { network, clock, clientId } = this.#options
     const connection = new ClientConnection({
       network,
       clock,
-      address,
+      address: { host, port },
       clientId,
       onClosed: () => {
-        if (this.#connections.get(nodeId) === connection) this.#connections.delete(nodeId)
+        if (this.#connections.get(key) === connection) this.#connections.delete(key)
       },
     })
-    this.#connections.set(nodeId, connection)
+    this.#connections.set(key, connection)
     return connection
   }
 }

@@ -46,12 +46,12 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
     },
     {
       name: 'add-controller',
-      description: 'Add a controller to a dynamic quorum. The voters of Kafkette are static.',
+      description: 'Add a controller that has caught up to the voters of a dynamic quorum.',
       options: [DRY_RUN],
     },
     {
       name: 'remove-controller',
-      description: 'Remove a controller from a dynamic quorum. The voters of Kafkette are static.',
+      description: 'Remove a controller from the voters of a dynamic quorum.',
       options: [
         argument('--controller-id', 'Integer', 'Node ID of the controller.', {
           short: '-i',
@@ -70,7 +70,8 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
 }
 
 export function metadataQuorumCommand(): ToolCommand {
-  const summary = 'Describe the metadata quorum and its replication (kafka-metadata-quorum.sh).'
+  const summary =
+    'Describe the metadata quorum, and add or remove voters (kafka-metadata-quorum.sh).'
   return argumentToolCommand(METADATA_QUORUM_TOOL, summary, runMetadataQuorum)
 }
 
@@ -81,7 +82,7 @@ export function runMetadataQuorum(args: readonly string[], io: ToolIo): Promise<
 async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {
   const file = textOf(parsed.values, 'command-config')
   if (file !== null && !toolHost().exists(file)) {
-    throw new ToolError(`Properties file ${file} does not exists!`)
+    throw new ToolError(`Properties file ${file} does not exist.`)
   }
   const properties = file === null ? null : readProperties(file)
   const connection = connectionOf(parsed, properties ?? {})
@@ -156,8 +157,7 @@ function removeAction({ values }: ParsedArguments, io: ToolIo): Action {
   const isDry = values.has('dry-run')
   return async (admin) => {
     if (!isDry) await withCallName('removeRaftVoter', admin.quorum.removeVoter(id, directoryId))
-    // The trailing space reproduces the double space in Kafka's output.
-    const done = isDry ? 'DRY RUN of removing ' : 'Removed '
+    const done = isDry ? 'DRY RUN of removing' : 'Removed'
     io.out(`${done} KRaft controller ${id} with directory id ${directoryId}`)
   }
 }

@@ -51,7 +51,7 @@ export function storageCommand(): Command {
     )
     .option(
       '-N, --no-initial-controllers',
-      'write no initial voters; for a broker without controller.quorum.voters',
+      'write no initial voters; for a controller that will join a running quorum',
     )
     .option(
       '-I, --initial-controllers <voters>',

@@ -1,6 +1,5 @@
 import {
   defaultLevels,
-  KRAFT_VERSION,
   METADATA_VERSION,
   upgradeLevels,
   type FeatureLevel,
@@ -73,15 +72,4 @@ export async function updateFeatures(
   for (const { name, level } of levels) {
     io.out(action === 'disable' ? `${name} ${done}.` : `${name} ${done} to ${level}.`)
   }
-
-  const setsKRaft = levels.some(({ name, level }) => name === KRAFT_VERSION && level > 0)
-  if (setsKRaft && !isDry) await warnOfStaticVoters(admin, io)
-}
-
-/** A Kafkette controller accepts kraft.version 1 without effect, and does not list the feature. */
-async function warnOfStaticVoters(admin: Admin, io: ToolIo): Promise<void> {
-  const { features } = await withCallName('describeFeatures', admin.features.describe())
-  if (features.some(({ name }) => name === KRAFT_VERSION)) return
-
-  io.err(`Note: Kafkette's voter set is static, so ${KRAFT_VERSION} stays at 0.`)
 }

@@ -17,7 +17,7 @@ import {
   Release,
   selectedRelease,
   standaloneVoter,
-  type FirstVoter,
+  type InitialVoter,
 } from '../../fixture/internal.ts'
 import { metadataLevel, metadataLevelAmong } from '../features/feature-levels.ts'
 import type { ScramFlags } from '../secret-input.ts'
@@ -35,13 +35,14 @@ export interface FormatFlags extends ScramFlags {
 
 type VoterFlags = Pick<FormatFlags, 'standalone' | 'initialControllers'>
 
+const MAX_PORT = 65_535
 const VOTER = /^(\d+)@(\[[^\]]+\]|[^:]+):(\d+):([\w-]{22})$/
 
 /**
- * The voters to write to the metadata directory, or null for a static quorum or a broker. Throws a
+ * The voters to write to the metadata directory, or null if there are none. Throws a
  * FORMAT error, with Kafka's message where it has one.
  */
-export function initialVoters(config: Config, flags: VoterFlags): readonly FirstVoter[] | null {
+export function initialVoters(config: Config, flags: VoterFlags): readonly InitialVoter[] | null {
   const { standalone, initialControllers } = flags
   const isController = config.list('process.roles').includes('controller')
   const hasVoters = config.list('controller.quorum.voters').length > 0
@@ -54,26 +55,18 @@ export function initialVoters(config: Config, flags: VoterFlags): readonly First
         'controller.quorum.bootstrap.servers instead.',
     )
   }
-  if (listed !== null) return parseVoters(listed)
+  if (listed !== null) return parseVoters(listed, config)
   if (standalone === true) return [ownVoter(config, isController)]
-  if (hasVoters || !isController) return null
-  throw initialControllers === false
-    ? formatError(
-        '--no-initial-controllers: a controller cannot join a running quorum. Set ' +
-          'controller.quorum.voters, or format with --standalone or --initial-controllers.',
-      )
-    : formatError(
-        'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
-          '--standalone, --initial-controllers, or --no-initial-controllers.',
-      )
+  if (hasVoters || !isController || initialControllers === false) return null
+  throw formatError(
+    'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
+      '--standalone, --initial-controllers, or --no-initial-controllers.',
+  )
 }
 
 /** The feature levels to write. Rejects unsupported levels. */
-export function chosenFeatures(
-  config: Config,
-  flags: FormatFlags,
-  isDynamic: boolean,
-): ReadonlyMap<string, number> {
+export function chosenFeatures(config: Config, flags: FormatFlags): ReadonlyMap<string, number> {
+  const isDynamic = config.list('controller.quorum.voters').length === 0
   const given = parseFeatures(flags.feature ?? [], isDynamic)
   const chosen = chosenMetadataLevel(config, flags, given.get(METADATA_VERSION))
   const levels = new Map([...initialLevels(config, chosen), ...given])
@@ -152,7 +145,8 @@ function checkKraftVersion(wanted: string, isDynamic: boolean): void {
   if (isDynamic === (wanted === '1') && Number(wanted) <= 1) return
   throw formatError(
     isDynamic
-      ? `Cannot set kraft.version to ${wanted} if one of the flags --standalone or --initial-controllers is used.`
+      ? `Cannot set kraft.version to ${wanted} if controller.quorum.voters is empty and one of the flags ` +
+          '--standalone, --initial-controllers, or --no-initial-controllers is used.'
       : `Cannot set kraft.version to ${wanted} unless controller.quorum.voters is empty and one of the flags ` +
           '--standalone, --initial-controllers, or --no-initial-controllers is used.',
   )
@@ -165,25 +159,29 @@ function checkExclusiveFlags({ standalone, initialControllers }: VoterFlags): vo
   throw formatError(`argument ${other}: not allowed with argument --standalone/-s`)
 }
 
-function parseVoters(text: string): readonly FirstVoter[] {
-  return text.split(',').map((entry) => {
+function parseVoters(text: string, config: Config): readonly InitialVoter[] {
+  const name = config.list('controller.listener.names')[0]?.toUpperCase() ?? ''
+  const voters = text.split(',').map((entry) => {
     const found = VOTER.exec(entry.trim())
     const directoryId = found?.[4] ?? ''
-    if (found === null || !isUuid(directoryId)) {
+    if (found === null || !isUuid(directoryId) || Number(found[3]) > MAX_PORT) {
       throw formatError(`--initial-controllers: expected id@host:port:directory, not "${entry}"`)
     }
     const [, id, host = '', port] = found
-    return {
-      nodeId: Number(id),
-      host: host.replaceAll(/[[\]]/g, ''),
-      port: Number(port),
-      directoryId,
-    }
+    const endpoint = { name, host: host.replaceAll(/[[\]]/g, ''), port: Number(port) }
+    return { id: Number(id), directoryId, endpoints: [endpoint] }
   })
+
+  const repeated = voters.find(
+    ({ id }, index) => voters.findIndex((each) => each.id === id) < index,
+  )
+  if (repeated !== undefined)
+    throw formatError(`Node id ${repeated.id} was specified more than once.`)
+  return voters
 }
 
 /** This controller as a voter, at its advertised address. */
-function ownVoter(config: Config, isController: boolean): FirstVoter {
+function ownVoter(config: Config, isController: boolean): InitialVoter {
   if (!isController) throw formatError('You can only use --standalone on a controller.')
   return standaloneVoter(config)
 }

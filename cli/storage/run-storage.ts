@@ -52,7 +52,7 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
       clusterId: flags.clusterId,
       ignoreFormatted: flags.ignoreFormatted === true,
       voters,
-      features: chosenFeatures(config, flags, voters !== null),
+      features: chosenFeatures(config, flags),
       credentials: readScramArguments(flags).map(scramCredential),
       print: (line) => process.stdout.write(`${line}\n`),
     })

@@ -107,7 +107,7 @@ function toCluster(nodes: readonly Server[]): KafkaCluster {
   return { id, nodes, brokers, topics, users: nodes.flatMap(({ broker }) => broker?.users ?? []) }
 }
 
-/** Controllers cannot join a running quorum, but here all of them are known in advance. */
+/** A static quorum needs no initial voter and no joining, and its ports may change between runs. */
 function useStaticQuorum(nodes: readonly Server[]): void {
   const voters = nodes.flatMap((node) => {
     const [name] = controllerNames(node.properties)

@@ -1,7 +1,7 @@
 // The feature levels of Apache Kafka's releases (KIP-778, KIP-1022), as of 4.4.0.
 
 export const METADATA_VERSION = 'metadata.version'
-/** Level 1 enables dynamic voters (KIP-853), which Kafkette lacks. */
+/** Level 1 enables dynamic voters (KIP-853). */
 export const KRAFT_VERSION = 'kraft.version'
 /** The lowest metadata.version that Kafka 4 supports. */
 export const FIRST_METADATA_LEVEL = 7
@@ -27,7 +27,7 @@ interface Feature {
   readonly requires?: number
 }
 
-/** Kafka's features other than metadata.version, including those that Kafkette does not support. */
+/** Kafka's features other than metadata.version. */
 export const FEATURES: readonly Feature[] = [
   { name: KRAFT_VERSION, since: [21] },
   { name: 'transaction.version', since: [24, 24] },

@@ -32,7 +32,8 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       broker.rack broker.session.timeout.ms compression.gzip.level compression.lz4.level
       compression.type compression.zstd.level config.providers
       connection.failed.authentication.delay.ms connections.max.idle.ms connections.max.reauth.ms
-      controlled.shutdown.enable controller.listener.names controller.quorum.bootstrap.servers
+      controlled.shutdown.enable controller.listener.names
+      controller.quorum.auto.join.enable controller.quorum.bootstrap.servers
       controller.quorum.election.backoff.max.ms controller.quorum.election.timeout.ms
       controller.quorum.fetch.timeout.ms controller.quorum.request.timeout.ms
       controller.quorum.retry.backoff.ms controller.quorum.voters controller.quota.window.num
@@ -395,12 +396,6 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     support: 'unsupported',
     reason: 'Unstable APIs and feature levels are not implemented.',
     names: 'unstable.*',
-  },
-  {
-    scopes: ['broker'],
-    support: 'unsupported',
-    reason: 'Controllers cannot join a running quorum.',
-    names: 'controller.quorum.auto.join.enable',
   },
   {
     scopes: ['broker'],

@@ -27,13 +27,16 @@ export function steadyPorts(ports: ClientPorts): ClientPorts {
 }
 
 /** Parses `host:port` entries, with IPv6 hosts in brackets. Throws `ConfigError` if invalid. */
-export function parseAddresses(servers: readonly string[]): readonly Address[] {
+export function parseAddresses(
+  servers: readonly string[],
+  setting = 'bootstrap.servers',
+): readonly Address[] {
   return servers.map((server) => {
     const parts = /^(?:[A-Za-z_]+:\/\/)?(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(server.trim())
     const host = parts?.[1] ?? parts?.[2]
     const port = Number(parts?.[3])
     if (host === undefined || port < 1 || port > 65_535) {
-      throw new ConfigError(`bootstrap.servers has "${server}", expected host:port`)
+      throw new ConfigError(`${setting} has "${server}", expected host:port`)
     }
     return { host, port }
   })

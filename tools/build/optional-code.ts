@@ -74,10 +74,8 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'broker/controller/{partition-creation,reassignment,topic-deletion}.ts',
     'broker/controller/quorum/{quorum-description,voter-changes}.ts',
     'broker/log/timestamp-search.ts',
-    'broker/node/voter-discovery.ts',
     'broker/replica/delayed-delete-records.ts',
     'broker/replica/log-manager/future-log.ts',
-    'broker/storage/voters-checkpoint.ts',
   ],
   failover: [
     apis(23, 54, 56),

@@ -1,3 +1,4 @@
+import { present } from '../../../src/base/assert.ts'
 import type { BrokerId } from '../../../src/base/ids.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import {
@@ -8,8 +9,8 @@ import {
 } from '../../../src/wire/messages/52-vote.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import type { Candidate } from './candidate.ts'
+import { dynamicQuorumRecords, leaderChangeRecord } from './control-records.ts'
 import { NO_NODE } from './election-state.ts'
-import { leaderChangeBatch } from './leader-change.ts'
 import { handleCommonResponse } from './leader-discovery.ts'
 import { PeerRequests } from './peer-requests.ts'
 import type { Prospective } from './prospective.ts'
@@ -20,8 +21,9 @@ import {
   voteRequestOf,
   voteResponseOf,
 } from './quorum-messages.ts'
-import { electionBackoffMs, type RaftContext } from './raft-context.ts'
+import { appendControlBatch, electionBackoffMs, type RaftContext } from './raft-context.ts'
 import type { Unattached } from './unattached.ts'
+import { DYNAMIC_KRAFT_VERSION, needsUpdate, type VoterSet } from './voter-set.ts'
 
 /** Sends and handles Vote requests, for both votes (KIP-595) and pre-votes (KIP-996). */
 export class Elections {
@@ -37,7 +39,7 @@ export class Elections {
 
   /** Handles a Vote request. The caller must hold the response until the vote is durable. */
   handleVote(request: VoteRequest): Input<VoteResponse> {
-    const { clusterId, state, voters } = this.#context
+    const { clusterId, state, membership } = this.#context
     if (request.clusterId !== null && request.clusterId !== clusterId) {
       return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID }
     }
@@ -56,14 +58,15 @@ export class Elections {
     }
     const known = { leaderId: state.leaderId, leaderEpoch: state.epoch }
     const knowsEndpoints = request.voterId !== NO_NODE
-    const endpoint = knowsEndpoints ? voters.get(state.leaderId) : null
-    return voteResponseOf(errorCode, isGranted, known, endpoint)
+    const address = knowsEndpoints ? membership.addressOf(state.leaderId) : null
+    return voteResponseOf(errorCode, isGranted, known, address)
   }
 
   /** Advances the election on a node without a leader. Returns the time of the next poll. */
   poll(role: Unattached | Prospective | Candidate, nowMs: number): number {
     switch (role.kind) {
       case 'unattached':
+        if (!this.#context.membership.canLead) return Infinity
         if (nowMs >= role.electionDeadlineMs) this.#context.state.becomeProspective()
         return role.electionDeadlineMs
       case 'prospective':
@@ -75,9 +78,10 @@ export class Elections {
 
   #pollProspective(role: Prospective, nowMs: number): number {
     const { state } = this.#context
-    if (role.tally.isGranted) {
+    const isObsolete = this.#isObsolete(role)
+    if (role.tally.isGranted && !isObsolete) {
       state.becomeCandidate()
-    } else if (role.tally.isRejected || nowMs >= role.electionDeadlineMs) {
+    } else if (isObsolete || role.tally.isRejected || nowMs >= role.electionDeadlineMs) {
       this.#onElectionLost(role)
       if (role.leaderId === NO_NODE) {
         state.becomeUnattached(role.epoch, nowMs + electionBackoffMs(this.#context))
@@ -91,10 +95,14 @@ export class Elections {
   }
 
   #pollCandidate(role: Candidate, nowMs: number): number {
-    const { state, nodeId } = this.#context
-    if (state.isDurable) role.tally.record(nodeId, true)
+    const { state, nodeId, membership } = this.#context
+    if (this.#isObsolete(role)) {
+      state.becomeProspective()
+      return nowMs
+    }
+    if (state.isDurable && membership.isVoter) role.tally.record(nodeId, true)
     if (role.tally.isGranted && state.isDurable) {
-      this.#becomeLeader(role)
+      this.#becomeLeader()
       return nowMs
     }
     if (nowMs >= Math.min(role.electionDeadlineMs, role.backoffUntilMs ?? Infinity)) {
@@ -112,26 +120,37 @@ export class Elections {
     return Math.min(role.electionDeadlineMs, role.backoffUntilMs ?? Infinity)
   }
 
+  /** A snapshot that was fetched before the round began may have changed the voters since. */
+  #isObsolete({ tally }: Prospective | Candidate): boolean {
+    const { voters, canLead } = this.#context.membership
+    return tally.voters !== voters || !canLead
+  }
+
   #onElectionLost({ kind, epoch, tally }: Prospective | Candidate): void {
     this.#context.lostElections += 1
     const { isRejected } = tally
     this.#context.events.emit('quorum.election-lost', { role: kind, epoch, isRejected })
   }
 
-  #becomeLeader(role: Candidate): void {
-    const { state, log, clock, voters, nodeId } = this.#context
+  #becomeLeader(): void {
+    const { state, log, membership, nodeId } = this.#context
     this.#context.lostElections = 0
-    const leader = state.becomeLeader(log.endOffset)
-    log.appendAsLeader(
-      leaderChangeBatch({
-        epoch: role.epoch,
-        leaderId: nodeId,
-        voters: voters.ids,
-        granting: leader.granting,
-        timestampMs: Math.floor(clock.wallMs()),
-      }),
-      role.epoch,
-    )
+    const { granting } = state.becomeLeader(log.endOffset)
+
+    const voters = this.#votersToWrite()
+    appendControlBatch(this.#context, [
+      leaderChangeRecord(nodeId, membership.voters.ids, granting),
+      ...(voters === null ? [] : dynamicQuorumRecords(voters)),
+    ])
+  }
+
+  /** A leader writes the voters if the log does not have them yet, or its own entry is stale. */
+  #votersToWrite(): VoterSet | null {
+    const { kraftVersion, isVoter, voters, votersOffset, ownVoter } = this.#context.membership
+    if (kraftVersion !== DYNAMIC_KRAFT_VERSION || !isVoter) return null
+
+    const stored = present(voters.get(ownVoter.id), 'the entry of a voter')
+    return votersOffset < 0 || needsUpdate(stored, ownVoter) ? voters.with(ownVoter) : null
   }
 
   #requestVotes(role: Prospective | Candidate, nowMs: number): number {
@@ -149,19 +168,19 @@ export class Elections {
   }
 
   #sendVote(role: Prospective | Candidate, voterId: BrokerId): void {
-    const { clusterId, nodeId, directoryId, log, clock, sendRequest } = this.#context
+    const { clusterId, membership, log, clock, sendRequest } = this.#context
     const requests = this.#requests
     requests.onSent(voterId)
     const body = voteRequestOf({
       clusterId,
-      voterId,
+      voter: present(role.tally.voters.get(voterId), `voter ${voterId}`),
       epoch: role.epoch,
-      self: { id: nodeId, directoryId },
+      self: membership.self,
       lastOffsetEpoch: log.lastEpoch,
       lastOffset: log.endOffset,
       isPreVote: role.kind === 'prospective',
     })
-    sendRequest(voterId, voteApi, VOTE_VERSION, body, (error, response) => {
+    sendRequest(membership.addressOf(voterId), voteApi, VOTE_VERSION, body, (error, response) => {
       const hasResponse = error === null && response !== null
       if (hasResponse && this.#onVoteResponse(role, voterId, response)) requests.onResponse(voterId)
       else requests.onFailed(voterId, clock.monoMs())
@@ -177,26 +196,25 @@ export class Elections {
     const { state } = this.#context
     const partition = onlyPartition(response.topics)
     if (response.errorCode !== ErrorCode.NONE || partition === null) return false
-    const { errorCode, leaderId, leaderEpoch, voteGranted } = partition
-    if (handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)) return false
+    const { errorCode, voteGranted } = partition
+    if (handleCommonResponse(this.#context, errorCode, partition, response.nodeEndpoints)) {
+      return false
+    }
     if (errorCode !== ErrorCode.NONE || state.role !== role) return false
     role.tally.record(voterId, voteGranted)
     return true
   }
 
-  /** Only voters may raise the epoch. Otherwise any node could disrupt the quorum. */
+  /** Neither node has to be in this node's voter set, whose log may lack a voter change. */
   #validateVote(partition: VoteRequestPartitionData): ErrorCode {
     const { replicaEpoch, replicaId, lastOffset, lastOffsetEpoch, preVote } = partition
-    const { state, voters } = this.#context
+    const { state, nodeId } = this.#context
     const isLogAhead = preVote ? lastOffsetEpoch > replicaEpoch : lastOffsetEpoch >= replicaEpoch
     if (lastOffset < 0 || lastOffsetEpoch < 0 || isLogAhead || replicaId < 0) {
       return ErrorCode.INVALID_REQUEST
     }
     if (replicaEpoch < state.epoch) return ErrorCode.FENCED_LEADER_EPOCH
-    if (!voters.has(replicaId) || replicaId === this.#context.nodeId) {
-      return ErrorCode.INCONSISTENT_VOTER_SET
-    }
-    return ErrorCode.NONE
+    return replicaId === nodeId ? ErrorCode.INCONSISTENT_VOTER_SET : ErrorCode.NONE
   }
 
   #isAddressedToSelf(voterId: BrokerId, partition: VoteRequestPartitionData): boolean {

@@ -1,5 +1,7 @@
+import { present } from '../../../src/base/assert.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
+import type { Address } from '../../../src/ports/network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import {
   beginQuorumEpochApi,
@@ -27,6 +29,7 @@ import {
 } from './quorum-messages.ts'
 import type { RaftContext } from './raft-context.ts'
 import type { Resigned } from './resigned.ts'
+import { findEndpoint } from './voter-set.ts'
 
 type EpochResponse = Input<BeginQuorumEpochResponse & EndQuorumEpochResponse>
 
@@ -47,9 +50,10 @@ export class EpochAnnouncer {
     const targetError = this.#validateTarget(request.clusterId, partition !== null)
     if (targetError !== null || partition === null) return { errorCode: targetError ?? 0 }
     const { leaderId, leaderEpoch, voterDirectoryId } = partition
-    let errorCode = this.#validateLeader(leaderId, leaderEpoch)
+    const address = findEndpoint(request.leaderEndpoints, this.#context.membership.listenerName)
+    let errorCode = this.#validateLeader(leaderId, leaderEpoch, address)
     if (errorCode === ErrorCode.NONE) {
-      maybeTransition(this.#context, leaderId, leaderEpoch)
+      maybeTransition(this.#context, leaderId, leaderEpoch, address)
       const expected = directoryOf(voterDirectoryId)
       const isAddressedToSelf =
         (request.voterId === NO_NODE || request.voterId === this.#context.nodeId) &&
@@ -65,10 +69,11 @@ export class EpochAnnouncer {
     const targetError = this.#validateTarget(request.clusterId, partition !== null)
     if (targetError !== null || partition === null) return { errorCode: targetError ?? 0 }
     const { leaderId, leaderEpoch, preferredCandidates, preferredSuccessors } = partition
-    const errorCode = this.#validateLeader(leaderId, leaderEpoch)
+    const address = findEndpoint(request.leaderEndpoints, this.#context.membership.listenerName)
+    const errorCode = this.#validateLeader(leaderId, leaderEpoch, address)
     if (errorCode === ErrorCode.NONE) {
       const { state, clock } = this.#context
-      maybeTransition(this.#context, leaderId, leaderEpoch)
+      maybeTransition(this.#context, leaderId, leaderEpoch, address)
       const { role } = state
       if (role.kind === 'follower' && role.leaderId === leaderId) {
         const named = preferredCandidates.map((candidate) => candidate.candidateId)
@@ -81,10 +86,10 @@ export class EpochAnnouncer {
 
   /** Sends BeginQuorumEpoch to voters that are not fetching. Returns the next poll time. */
   pollLeader(role: Leader, nowMs: number): number {
-    const { voters, nodeId } = this.#context
+    const { membership, nodeId } = this.#context
     this.#startRound(role)
     let nextMs = Infinity
-    for (const voterId of voters.othersThan(nodeId)) {
+    for (const voterId of membership.voters.othersThan(nodeId)) {
       if (nowMs >= this.#beginDueMs(role, voterId)) this.#sendBegin(role, voterId)
       nextMs = Math.min(nextMs, this.#beginDueMs(role, voterId))
     }
@@ -107,14 +112,14 @@ export class EpochAnnouncer {
   }
 
   #sendBegin(role: Leader, voterId: BrokerId): void {
-    const { clusterId, voters, sendRequest, clock, state } = this.#context
+    const { clusterId, membership, sendRequest, clock, state } = this.#context
     const requests = this.#requests
     requests.onSent(voterId)
     const leader = { leaderId: role.leaderId, leaderEpoch: role.epoch }
-    const endpoint = voters.get(role.leaderId)
-    const body = beginQuorumEpochRequestOf(clusterId, voterId, leader, endpoint)
+    const voter = present(membership.voters.get(voterId), `voter ${voterId}`)
+    const body = beginQuorumEpochRequestOf(clusterId, voter, leader, membership.ownVoter.endpoints)
     sendRequest(
-      voterId,
+      membership.addressOf(voterId),
       beginQuorumEpochApi,
       BEGIN_QUORUM_EPOCH_VERSION,
       body,
@@ -128,12 +133,15 @@ export class EpochAnnouncer {
   }
 
   #sendEnd(role: Resigned, voterId: BrokerId): void {
-    const { clusterId, nodeId, voters, sendRequest, clock } = this.#context
+    const { clusterId, nodeId, membership, sendRequest, clock } = this.#context
     const requests = this.#requests
     requests.onSent(voterId)
     const leader = { leaderId: nodeId, leaderEpoch: role.epoch }
-    const body = endQuorumEpochRequestOf(clusterId, leader, role.successors, voters.get(nodeId))
-    sendRequest(voterId, endQuorumEpochApi, END_QUORUM_EPOCH_VERSION, body, (error, response) => {
+    const successors = role.successors.flatMap((id) => membership.voters.get(id) ?? [])
+    const { endpoints } = membership.ownVoter
+    const body = endQuorumEpochRequestOf(clusterId, leader, successors, endpoints)
+    const address = membership.addressOf(voterId)
+    sendRequest(address, endQuorumEpochApi, END_QUORUM_EPOCH_VERSION, body, (error, response) => {
       const isAcknowledged = error === null && response !== null && this.#isAccepted(response)
       if (!isAcknowledged) return requests.onFailed(voterId, clock.monoMs())
       requests.onResponse(voterId)
@@ -144,8 +152,9 @@ export class EpochAnnouncer {
   #isAccepted(response: BeginQuorumEpochResponse | EndQuorumEpochResponse): boolean {
     const partition = onlyPartition<EpochPartition>(response.topics)
     if (response.errorCode !== ErrorCode.NONE || partition === null) return false
-    const { errorCode, leaderId, leaderEpoch } = partition
-    const isHandled = handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)
+    const { errorCode } = partition
+    const { nodeEndpoints } = response
+    const isHandled = handleCommonResponse(this.#context, errorCode, partition, nodeEndpoints)
     return !isHandled && errorCode === ErrorCode.NONE
   }
 
@@ -162,19 +171,24 @@ export class EpochAnnouncer {
     return isForMetadata ? null : ErrorCode.INVALID_REQUEST
   }
 
-  #validateLeader(leaderId: BrokerId, epoch: LeaderEpoch): ErrorCode {
-    const { state, voters } = this.#context
+  #validateLeader(leaderId: BrokerId, epoch: LeaderEpoch, address: Address | null): ErrorCode {
+    const { state, membership } = this.#context
     if (leaderId < 0 || epoch < 0) return ErrorCode.INVALID_REQUEST
     if (epoch < state.epoch) return ErrorCode.FENCED_LEADER_EPOCH
-    if (!voters.has(leaderId)) return ErrorCode.INCONSISTENT_VOTER_SET
+    if (address === null && !membership.voters.has(leaderId))
+      return ErrorCode.INCONSISTENT_VOTER_SET
     const isConsistent = isConsistentLeader(this.#context, leaderId, epoch)
     return isConsistent ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
   }
 
   #response(errorCode: ErrorCode, knowsEndpoints: boolean): EpochResponse {
-    const { state, voters } = this.#context
+    const { state, membership } = this.#context
     const known = { leaderId: state.leaderId, leaderEpoch: state.epoch }
-    return epochResponseOf(errorCode, known, knowsEndpoints ? voters.get(state.leaderId) : null)
+    return epochResponseOf(
+      errorCode,
+      known,
+      knowsEndpoints ? membership.addressOf(state.leaderId) : null,
+    )
   }
 
   /** Zero for the first successor, then exponential, to avoid a split vote (KIP-595). */

@@ -9,7 +9,7 @@ import type {
 import type { Input } from '../../../src/wire/schema.ts'
 import type { Leader } from './leader.ts'
 import { METADATA_TOPIC } from '../../metadata/topic-name.ts'
-import { METADATA_PARTITION } from './quorum-messages.ts'
+import { METADATA_PARTITION, nodeEndpoints } from './quorum-messages.ts'
 import type { RaftContext } from './raft-context.ts'
 import type { EpochEnd } from './raft-log.ts'
 import type { SnapshotId } from './snapshot-files.ts'
@@ -26,6 +26,8 @@ type Respond = (response: Input<FetchResponse>) => void
 
 interface Fetch {
   readonly version: number
+  /** The listener that received the request, whose address of the leader it gets. */
+  readonly listenerName: string
   readonly replicaId: BrokerId
   readonly directoryId: Uuid
   readonly epoch: LeaderEpoch
@@ -52,14 +54,14 @@ export class FetchServer {
     this.#context = context
   }
 
-  handle(version: number, request: FetchRequest, respond: Respond): void {
+  handle(version: number, listenerName: string, request: FetchRequest, respond: Respond): void {
     const { clusterId } = this.#context
     if (request.clusterId !== null && request.clusterId !== clusterId) {
       return this.#respond(respond, { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID })
     }
     const partition = metadataPartition(version, request)
     if (partition === null) return this.#respond(respond, { errorCode: ErrorCode.INVALID_REQUEST })
-    const fetch = this.#fetchOf(version, request, partition, respond)
+    const fetch = { ...this.#fetchOf(version, request, partition, respond), listenerName }
     const errorCode = this.#validate(fetch, request.maxWaitMs)
     if (errorCode !== ErrorCode.NONE) {
       this.#context.events.emit('quorum.fetch-refused', { replica: fetch.replicaId, errorCode })
@@ -99,10 +101,11 @@ export class FetchServer {
       return this.#respond(fetch.respond, this.#failure(fetch, ErrorCode.NOT_LEADER_OR_FOLLOWER))
     }
     const { replicaId, directoryId, offset } = fetch
+    const key = { id: replicaId, directoryId }
     const nowMs = clock.monoMs()
     const snapshotId = log.snapshotFor(offset, fetch.lastEpoch)
     if (snapshotId !== null) {
-      role.onVoterContact(replicaId, nowMs)
+      role.onVoterContact(key, nowMs)
       this.#context.events.emit('quorum.fetch-behind', {
         replica: replicaId,
         offset,
@@ -112,7 +115,7 @@ export class FetchServer {
     }
     const divergence = log.divergenceFrom(offset, fetch.lastEpoch)
     if (divergence !== null) {
-      role.onVoterContact(replicaId, nowMs)
+      role.onVoterContact(key, nowMs)
       this.#context.events.emit('quorum.fetch-diverging', { replica: replicaId, ...divergence })
       return this.#respond(
         fetch.respond,
@@ -126,7 +129,7 @@ export class FetchServer {
         nowMs,
         timestampMs: Math.floor(clock.wallMs()),
       }
-      const isAdvanced = role.onFetch({ id: replicaId, directoryId }, progress)
+      const isAdvanced = role.onFetch(key, progress)
       if (isAdvanced) log.updateHighWatermark(role.highWatermark)
     }
     const hasUpdate = log.endOffset > offset || role.highWatermark > fetch.highWatermark
@@ -151,7 +154,7 @@ export class FetchServer {
     request: FetchRequest,
     partition: FetchPartition,
     respond: Respond,
-  ): Fetch {
+  ): Omit<Fetch, 'listenerName'> {
     const replicaId =
       version >= REPLICA_STATE_VERSION ? request.replicaState.replicaId : request.replicaId
     return {
@@ -211,16 +214,16 @@ export class FetchServer {
     fetch: Fetch,
     result: Input<FetchResponse['responses'][number]['partitions'][number]>,
   ): Input<FetchResponse> {
-    const { state, voters } = this.#context
+    const { state, membership } = this.#context
     const { version } = fetch
     const currentLeader = { leaderId: state.leaderId, leaderEpoch: state.epoch }
     const hint = version >= LEADER_HINT_VERSION ? { currentLeader } : {}
     const partition = { partitionIndex: METADATA_PARTITION, ...hint, ...result }
     const topic = { topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }
-    const leader = voters.get(state.leaderId)
-    if (leader === null || version < ENDPOINTS_VERSION) return { responses: [topic] }
-    const { nodeId, host, port } = leader
-    return { responses: [topic], nodeEndpoints: [{ nodeId, host, port, rack: null }] }
+    if (version < ENDPOINTS_VERSION) return { responses: [topic] }
+
+    const address = membership.addressOf(state.leaderId, fetch.listenerName)
+    return { responses: [topic], ...nodeEndpoints(state.leaderId, address) }
   }
 
   #respond(respond: Respond, response: Input<FetchResponse>): void {

@@ -1,7 +1,7 @@
 import { present } from '../../../src/base/assert.ts'
 import { TimeoutError } from '../../../src/base/errors.ts'
-import type { BrokerId } from '../../../src/base/ids.ts'
 import { METADATA_TOPIC_ID } from '../../../src/base/uuid.ts'
+import type { Address } from '../../../src/ports/network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import {
   fetchApi,
@@ -17,15 +17,22 @@ import { electionBackoffMs, type RaftContext } from './raft-context.ts'
 import { MAX_READ_BYTES } from './raft-log.ts'
 import { SnapshotFetcher } from './snapshot-fetcher.ts'
 import type { Unattached } from './unattached.ts'
+import { VoterRequests } from './voter-requests.ts'
 
 const FETCH_VERSION = 18
 /** A voter starts a pre-vote after this many consecutive failed fetches. */
 const MAX_FAILED_FETCHES = 2
 
+interface Target {
+  readonly address: Address | null
+  readonly isLeader: boolean
+}
+
 /**
- * Fetches from the leader, one request at a time, or from any voter to discover the leader. The
- * fetch offset acknowledges all earlier records, so a voter sends the next fetch only after its log
- * is durable (KIP-595).
+ * Fetches from the leader, one request at a time, or from any controller to discover the leader.
+ * The fetch offset acknowledges all earlier records, so a controller sends the next fetch only after
+ * its log is durable (KIP-595). That includes an observer, because the leader counts its last fetch
+ * as soon as it adds it to the voters.
  */
 export class QuorumFetcher {
   readonly #context: RaftContext
@@ -33,22 +40,27 @@ export class QuorumFetcher {
   #inFlightFor: Unattached | Follower | null = null
   #readyAtMs = -Infinity
   #lastRole: Unattached | Follower | null = null
+  /** Whether the next fetch asks another node for the leader. */
+  #isLeaderSuspect = false
   readonly #snapshots: SnapshotFetcher
+  readonly #voterRequests: VoterRequests
 
   constructor(context: RaftContext) {
     this.#context = context
     this.#snapshots = new SnapshotFetcher(context)
+    this.#voterRequests = new VoterRequests(context)
   }
 
   /** Sends the next fetch if it is due. Returns the next poll time. */
   poll(role: Unattached | Follower, nowMs: number): number {
-    const { log, state } = this.#context
+    const { log, membership } = this.#context
     if (this.#lastRole !== role) {
+      this.#isLeaderSuspect = this.#mayHaveMissedVoterChanges(role)
       this.#lastRole = role
       this.#readyAtMs = role.kind === 'unattached' ? nowMs + this.#initialDelayMs() : nowMs
     }
     if (this.#inFlightFor === role) return Infinity
-    if (state.isVoter && log.durableEnd < log.endOffset) return Infinity
+    if (membership.isController && log.durableEnd < log.endOffset) return Infinity
     if (nowMs < this.#readyAtMs) return this.#readyAtMs
     if (role.kind === 'follower' && this.#snapshots.isFetching(role)) {
       this.#snapshots.poll()
@@ -60,23 +72,37 @@ export class QuorumFetcher {
   }
 
   /**
-   * Picks the leader, or a random voter if the leader is unknown. An observer whose fetches fail
-   * alternates between the two, because another voter may know of a newer leader.
+   * Picks the leader, or a random controller if the leader is unknown. An observer whose fetches
+   * fail alternates between the two, because another controller may know of a newer leader.
    */
-  #target(role: Unattached | Follower): BrokerId | null {
-    const { voters, nodeId, state, random } = this.#context
-    const isLeaderSuspect =
-      role.kind === 'follower' && !state.isVoter && role.failedFetches % 2 === 1
-    if (role.kind === 'follower' && !isLeaderSuspect) return role.leaderId
-    const others = voters.othersThan(nodeId).filter((id) => id !== role.leaderId)
-    if (others.length === 0) return role.kind === 'follower' ? role.leaderId : null
-    return present(others[random.below(others.length)], 'a voter to fetch from')
+  #target(role: Unattached | Follower): Target | null {
+    const { membership, random } = this.#context
+    const asksOthers = role.kind === 'unattached' || this.#isLeaderSuspect
+    const others = asksOthers ? membership.contacts(role.leaderId) : []
+    if (others.length > 0) {
+      const address = present(others[random.below(others.length)], 'a controller to fetch from')
+      return { address, isLeader: false }
+    }
+
+    if (role.kind === 'unattached') return null
+    return { address: membership.addressOf(role.leaderId), isLeader: true }
   }
 
-  #fetch(role: Unattached | Follower, target: BrokerId): void {
+  /**
+   * A voter that returns to the same leader after a lost election may know only voters that no
+   * longer exist. It then asks another controller every second time.
+   */
+  #mayHaveMissedVoterChanges(role: Unattached | Follower): boolean {
+    const { membership, lostElections } = this.#context
+    const isSameLeader = this.#lastRole?.kind === 'follower' && this.#lastRole.epoch === role.epoch
+    return isSameLeader && membership.kraftVersion > 0 && lostElections % 2 === 1
+  }
+
+  #fetch(role: Unattached | Follower, target: Target): void {
     this.#inFlightFor = role
+    this.#isLeaderSuspect = false
     this.#context.sendRequest(
-      target,
+      target.address,
       fetchApi,
       FETCH_VERSION,
       this.#request(),
@@ -116,7 +142,7 @@ export class QuorumFetcher {
     }
   }
 
-  #onResponse(sentBy: Unattached | Follower, target: BrokerId, response: FetchResponse): void {
+  #onResponse(sentBy: Unattached | Follower, target: Target, response: FetchResponse): void {
     const { state } = this.#context
     const isCurrent = state.role === sentBy
     const partition = response.responses[0]?.partitions[0]
@@ -126,15 +152,16 @@ export class QuorumFetcher {
       return
     }
     const { errorCode, currentLeader } = partition
-    const { leaderId, leaderEpoch } = currentLeader
-    const isHandled = handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)
+    const { nodeEndpoints } = response
+    const isHandled = handleCommonResponse(this.#context, errorCode, currentLeader, nodeEndpoints)
     const { role } = state
     if (isHandled || errorCode !== ErrorCode.NONE) {
       const isLeaderDown = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
       if (role === sentBy) this.#onFailed(sentBy, target, isLeaderDown)
       return
     }
-    const isFromLeader = role.kind === 'follower' && role.leaderId === target
+    // Only the leader responds without an error.
+    const isFromLeader = role.kind === 'follower' && role.leaderId === currentLeader.leaderId
     const isFound = isCurrent && sentBy.kind === 'unattached'
     if (isFromLeader && (role === sentBy || isFound)) this.#onFetched(role, partition)
   }
@@ -162,6 +189,7 @@ export class QuorumFetcher {
       this.#readyAtMs = clock.monoMs() + config.retryBackoffMs
     }
     log.updateHighWatermark(highWatermark)
+    this.#voterRequests.onFetched(role, clock.monoMs())
   }
 
   /**
@@ -169,14 +197,15 @@ export class QuorumFetcher {
    * failures in a row, a voter starts a pre-vote without waiting for the fetch timeout. This is
    * safe because a pre-vote does not raise the epoch.
    */
-  #onFailed(role: Unattached | Follower, target: BrokerId, isLeaderDown: boolean): void {
-    const { state, clock, config } = this.#context
+  #onFailed(role: Unattached | Follower, target: Target, isLeaderDown: boolean): void {
+    const { state, membership, clock, config } = this.#context
     const nowMs = clock.monoMs()
     this.#readyAtMs = nowMs + config.retryBackoffMs
     if (state.role !== role || role.kind !== 'follower') return
-    if (!state.isVoter) {
+    if (!membership.canLead) {
       role.onFetchFailed()
-    } else if (isLeaderDown && role.leaderId === target) {
+      this.#isLeaderSuspect = target.isLeader
+    } else if (isLeaderDown && target.isLeader) {
       role.onFetchFailed()
       if (role.failedFetches >= MAX_FAILED_FETCHES) state.becomeProspective()
       else this.#readyAtMs = nowMs + electionBackoffMs(this.#context)
@@ -185,6 +214,6 @@ export class QuorumFetcher {
 
   /** A voter that has lost its leader waits briefly for an election. An observer does not. */
   #initialDelayMs(): number {
-    return this.#context.state.isVoter ? this.#context.config.retryBackoffMs : 0
+    return this.#context.membership.canLead ? this.#context.config.retryBackoffMs : 0
   }
 }

@@ -1,9 +1,8 @@
 import { assert, present } from '../../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
-import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import { electionOf, type ElectionState } from './election-state.ts'
 import { ReplicaProgress, type FetchObservation } from './replica-progress.ts'
-import type { ReplicaKey, VoterSet } from './voter-set.ts'
+import type { ReplicaKey, Voter, VoterSet } from './voter-set.ts'
 
 const MAX_OBSERVERS = 1000
 const OBSERVER_SESSION_MS = 300_000
@@ -23,7 +22,8 @@ export interface LeaderFields {
 
 /**
  * The leader of one epoch. It tracks each replica's progress, advances the high watermark and
- * detects when a majority has stopped fetching.
+ * detects when a majority has stopped fetching. A leader that has removed itself from the voters
+ * leads until that is committed, and is not part of any majority (KIP-853).
  */
 export class Leader {
   readonly kind = 'leader'
@@ -32,10 +32,11 @@ export class Leader {
   readonly granting: readonly BrokerId[]
   readonly epochStartOffset: Offset
   readonly #self: ReplicaKey
-  readonly #voters: VoterSet
   readonly #fetchTimeoutMs: number
-  readonly #others = new Map<BrokerId, ReplicaProgress>()
-  readonly #observers = new Map<BrokerId, ReplicaProgress>()
+  #voters: VoterSet
+  #others = new Map<BrokerId, ReplicaProgress>()
+  /** By `observerKey`, because a node may appear with its old and its new disk. */
+  readonly #observers = new Map<string, ReplicaProgress>()
   /** The voters that have fetched since the check quorum deadline was last reset. */
   readonly #fetched = new Set<BrokerId>()
   #checkQuorumDeadlineMs: number
@@ -50,9 +51,7 @@ export class Leader {
     this.#self = fields.self
     this.#voters = fields.voters
     this.#fetchTimeoutMs = fields.fetchTimeoutMs
-    for (const id of fields.voters.othersThan(fields.self.id)) {
-      this.#others.set(id, new ReplicaProgress({ id, directoryId: ZERO_UUID }))
-    }
+    this.#assignProgress()
     this.#checkQuorumDeadlineMs = this.#quorumDeadline(fields.nowMs)
   }
 
@@ -89,23 +88,46 @@ export class Leader {
 
   /** Records a fetch from a log that has not diverged. True if the high watermark moved. */
   onFetch(key: ReplicaKey, fetch: FetchObservation): boolean {
-    const voter = this.#others.get(key.id)
+    const voter = this.#voterOf(key)
     if (voter === undefined) {
       this.#observer(key, fetch.nowMs).onFetch(key, fetch)
       return false
     }
     voter.onFetch(key, fetch)
-    this.onVoterContact(key.id, fetch.nowMs)
+    this.onVoterContact(key, fetch.nowMs)
     return this.#advance()
   }
 
   /** Any fetch in this epoch shows that the voter can reach the leader (check quorum). */
-  onVoterContact(voterId: BrokerId, nowMs: number): void {
-    if (!this.#others.has(voterId)) return
-    this.#fetched.add(voterId)
-    if (this.#fetched.size < this.#voters.majority - 1) return
+  onVoterContact(key: ReplicaKey, nowMs: number): void {
+    if (this.#voterOf(key) === undefined) return
+    this.#fetched.add(key.id)
+    if (this.#fetched.size + (this.#isVoter ? 1 : 0) < this.#voters.majority) return
     this.#fetched.clear()
     this.#checkQuorumDeadlineMs = this.#quorumDeadline(nowMs)
+  }
+
+  /** Switches to the voters that were just appended. Returns true if the high watermark moved. */
+  onVoters(voters: VoterSet, nowMs: number): boolean {
+    if (voters === this.#voters) return false
+
+    this.#voters = voters
+    this.#assignProgress()
+    this.#fetched.clear()
+    this.#checkQuorumDeadlineMs = this.#quorumDeadline(nowMs)
+    return this.#advance()
+  }
+
+  /** Keeps what a static voter has said about itself, for the upgrade of kraft.version. */
+  onDescribed(voter: Voter): void {
+    const progress = this.#others.get(voter.id)
+    if (progress !== undefined) progress.description = voter
+  }
+
+  /** Whether an observer has reached the end of the log at some time in this epoch. */
+  hasCaughtUp(key: ReplicaKey): boolean {
+    const observer = this.#observers.get(observerKey(key))
+    return observer !== undefined && observer.lastCaughtUpTimestampMs >= 0
   }
 
   /** BeginQuorumEpoch is due for a new voter, and again after half a fetch timeout of silence. */
@@ -115,7 +137,8 @@ export class Leader {
   }
 
   onAnnounced(voterId: BrokerId, nowMs: number): void {
-    present(this.#others.get(voterId), `voter ${voterId}`).announcedAtMs = nowMs
+    const voter = this.#others.get(voterId)
+    if (voter !== undefined) voter.announcedAtMs = nowMs
   }
 
   /** The other voters, longest log first. */
@@ -129,10 +152,35 @@ export class Leader {
     return false
   }
 
+  get #isVoter(): boolean {
+    return this.#voters.isVoter(this.#self)
+  }
+
+  #voterOf(key: ReplicaKey): ReplicaProgress | undefined {
+    return this.#voters.isVoter(key) ? this.#others.get(key.id) : undefined
+  }
+
+  /** A replica keeps its progress when it changes from an observer to a voter, or back. */
+  #assignProgress(): void {
+    for (const progress of this.#others.values()) {
+      this.#observers.set(observerKey(progress.key), progress)
+    }
+
+    this.#others = new Map()
+    for (const { id, directoryId } of this.#voters.all) {
+      if (id === this.#self.id) continue
+
+      const key = { id, directoryId }
+      this.#others.set(id, this.#observers.get(observerKey(key)) ?? new ReplicaProgress(key))
+      this.#observers.delete(observerKey(key))
+    }
+  }
+
   #advance(): boolean {
     // Fast path: an idle quorum fetches continuously but rarely has anything to commit.
     if (!this.#isMajorityAhead()) return false
-    const ends = [this.#durableEnd, ...this.voterProgress.map((voter) => voter.endOffset)]
+    const ends = this.voterProgress.map((voter) => voter.endOffset)
+    if (this.#isVoter) ends.push(this.#durableEnd)
     ends.sort((a, b) => b - a)
     const candidate = present(ends[this.#voters.majority - 1], 'the offset of a majority')
     if (candidate <= this.epochStartOffset || candidate <= this.#highWatermark) return false
@@ -147,12 +195,12 @@ export class Leader {
   }
 
   #quorumDeadline(nowMs: number): number {
-    if (this.#voters.size === 1) return Infinity
+    if (this.#others.size === 0) return Infinity
     return nowMs + this.#fetchTimeoutMs * CHECK_QUORUM_FACTOR
   }
 
   #observer(key: ReplicaKey, nowMs: number): ReplicaProgress {
-    const known = this.#observers.get(key.id)
+    const known = this.#observers.get(observerKey(key))
     if (known !== undefined) return known
     for (const [id, observer] of this.#observers) {
       if (nowMs - observer.lastFetchMs > OBSERVER_SESSION_MS) this.#observers.delete(id)
@@ -163,7 +211,11 @@ export class Leader {
       this.#observers.delete(oldest)
     }
     const added = new ReplicaProgress(key)
-    this.#observers.set(key.id, added)
+    this.#observers.set(observerKey(key), added)
     return added
   }
+}
+
+function observerKey({ id, directoryId }: ReplicaKey): string {
+  return `${id}:${directoryId}`
 }

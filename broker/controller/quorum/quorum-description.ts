@@ -1,10 +1,10 @@
+import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import type {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
 } from '../../../src/wire/messages/55-describe-quorum.ts'
 import type { Input } from '../../../src/wire/schema.ts'
-import type { Leader } from './leader.ts'
 import { METADATA_TOPIC } from '../../metadata/topic-name.ts'
 import { METADATA_PARTITION } from './quorum-messages.ts'
 import type { RaftContext } from './raft-context.ts'
@@ -26,12 +26,11 @@ export function describeQuorum(
   if (!isForMetadataPartition(request)) return errorResponse(request, version)
   const topics = [{ topicName: METADATA_TOPIC, partitions: [describePartition(context, version)] }]
   if (version < ENDPOINTS_VERSION) return { topics }
-  const nodes = context.voters.ids.flatMap((nodeId) => {
-    const voter = context.voters.get(nodeId)
-    if (voter === null) return []
-    const { listenerName, host, port } = voter
-    return [{ nodeId, listeners: [{ name: listenerName, host, port }] }]
-  })
+  const { membership } = context
+  const nodes = membership.voters.all.map(({ id, endpoints }) => ({
+    nodeId: id,
+    listeners: [...endpoints],
+  }))
   return { topics, nodes }
 }
 
@@ -64,38 +63,42 @@ function describePartition(context: RaftContext, version: number): Input<Partiti
     leaderEpoch: context.state.epoch,
   }
   if (role.kind !== 'leader') return { ...known, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }
-  return {
-    ...known,
-    errorCode: ErrorCode.NONE,
-    highWatermark: role.highWatermark,
-    currentVoters: voters(context, role),
-    observers: role.observerProgress.map((observer) => describeObserver(observer, version)),
-  }
-}
 
-/** Statically configured voters have no directory id. That requires kraft.version 1. */
-function voters(context: RaftContext, leader: Leader): Input<ReplicaResult>[] {
-  const { clock, log, nodeId } = context
+  const { membership, clock, log } = context
   const nowMs = Math.floor(clock.wallMs())
   const self = {
-    replicaId: nodeId,
+    replicaId: context.nodeId,
+    replicaDirectoryId: context.directoryId,
     logEndOffset: log.endOffset,
     lastFetchTimestamp: nowMs,
     lastCaughtUpTimestamp: nowMs,
   }
-  const others = leader.voterProgress.map(describeReplica)
-  return [self, ...others].sort((a, b) => a.replicaId - b.replicaId)
+  const voters = role.voterProgress.map(describeReplica)
+  const observers = role.observerProgress.map(describeReplica)
+  if (membership.isVoter) voters.push(self)
+  else observers.push(self)
+
+  // Static voters have no directory id, even though their fetches carry one.
+  const hasDirectories = version >= ENDPOINTS_VERSION
+  return {
+    ...known,
+    errorCode: ErrorCode.NONE,
+    highWatermark: role.highWatermark,
+    currentVoters: listed(voters, hasDirectories && membership.kraftVersion > 0),
+    observers: listed(observers, hasDirectories),
+  }
 }
 
-function describeObserver(progress: ReplicaProgress, version: number): Input<ReplicaResult> {
-  const described = describeReplica(progress)
-  if (version < ENDPOINTS_VERSION) return described
-  return { ...described, replicaDirectoryId: progress.key.directoryId }
+function listed(replicas: readonly ReplicaResult[], hasDirectories: boolean): ReplicaResult[] {
+  return replicas
+    .map((replica) => (hasDirectories ? replica : { ...replica, replicaDirectoryId: ZERO_UUID }))
+    .sort((a, b) => a.replicaId - b.replicaId)
 }
 
-function describeReplica(progress: ReplicaProgress) {
+function describeReplica(progress: ReplicaProgress): ReplicaResult {
   return {
     replicaId: progress.key.id,
+    replicaDirectoryId: progress.key.directoryId,
     logEndOffset: progress.endOffset,
     lastFetchTimestamp: progress.lastFetchTimestampMs,
     lastCaughtUpTimestamp: progress.lastCaughtUpTimestampMs,

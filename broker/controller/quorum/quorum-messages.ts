@@ -1,5 +1,6 @@
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import { ZERO_UUID, type Uuid } from '../../../src/base/uuid.ts'
+import type { Address } from '../../../src/ports/network.ts'
 import type { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type {
   BeginQuorumEpochRequest,
@@ -12,7 +13,7 @@ import type {
 import type { VoteRequest, VoteResponse } from '../../../src/wire/messages/52-vote.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import { METADATA_TOPIC } from '../../metadata/topic-name.ts'
-import type { ReplicaKey, VoterEndpoint } from './voter-set.ts'
+import type { Endpoint, ReplicaKey } from './voter-set.ts'
 
 export const METADATA_PARTITION = 0
 export const VOTE_VERSION = 2
@@ -22,6 +23,10 @@ export const END_QUORUM_EPOCH_VERSION = 1
 export interface LeaderAndEpoch {
   readonly leaderId: BrokerId
   readonly leaderEpoch: LeaderEpoch
+}
+
+export interface NodeEndpoint extends Address {
+  readonly nodeId: BrokerId
 }
 
 /** The metadata partition's entry, or null if the message lists anything else. */
@@ -39,7 +44,7 @@ export function onlyPartition<P extends { readonly partitionIndex: number }>(
 
 export interface VoteFields {
   readonly clusterId: string
-  readonly voterId: BrokerId
+  readonly voter: ReplicaKey
   readonly epoch: LeaderEpoch
   readonly self: ReplicaKey
   readonly lastOffsetEpoch: LeaderEpoch
@@ -50,13 +55,13 @@ export interface VoteFields {
 export function voteRequestOf(fields: VoteFields): Input<VoteRequest> {
   return {
     clusterId: fields.clusterId,
-    voterId: fields.voterId,
+    voterId: fields.voter.id,
     topics: inMetadataTopic({
       partitionIndex: METADATA_PARTITION,
       replicaEpoch: fields.epoch,
       replicaId: fields.self.id,
       replicaDirectoryId: fields.self.directoryId,
-      voterDirectoryId: ZERO_UUID,
+      voterDirectoryId: fields.voter.directoryId,
       lastOffsetEpoch: fields.lastOffsetEpoch,
       lastOffset: fields.lastOffset,
       preVote: fields.isPreVote,
@@ -68,59 +73,59 @@ export function voteResponseOf(
   errorCode: ErrorCode,
   voteGranted: boolean,
   known: LeaderAndEpoch,
-  endpoint: VoterEndpoint | null,
+  address: Address | null,
 ): Input<VoteResponse> {
   const partition = { partitionIndex: METADATA_PARTITION, errorCode, voteGranted, ...known }
-  return { topics: inMetadataTopic(partition), ...nodeEndpoints(endpoint) }
+  return { topics: inMetadataTopic(partition), ...nodeEndpoints(known.leaderId, address) }
 }
 
 export function beginQuorumEpochRequestOf(
   clusterId: string,
-  voterId: BrokerId,
+  voter: ReplicaKey,
   leader: LeaderAndEpoch,
-  endpoint: VoterEndpoint | null,
+  endpoints: readonly Endpoint[],
 ): Input<BeginQuorumEpochRequest> {
   const partition = {
     partitionIndex: METADATA_PARTITION,
-    voterDirectoryId: ZERO_UUID,
+    voterDirectoryId: voter.directoryId,
     ...leader,
   }
   return {
     clusterId,
-    voterId,
+    voterId: voter.id,
     topics: inMetadataTopic(partition),
-    leaderEndpoints: leaderEndpoints(endpoint),
+    leaderEndpoints: [...endpoints],
   }
 }
 
 export function endQuorumEpochRequestOf(
   clusterId: string,
   leader: LeaderAndEpoch,
-  successors: readonly BrokerId[],
-  endpoint: VoterEndpoint | null,
+  successors: readonly ReplicaKey[],
+  endpoints: readonly Endpoint[],
 ): Input<EndQuorumEpochRequest> {
   const partition = {
     partitionIndex: METADATA_PARTITION,
-    preferredCandidates: successors.map((candidateId) => ({
-      candidateId,
-      candidateDirectoryId: ZERO_UUID,
+    preferredCandidates: successors.map(({ id, directoryId }) => ({
+      candidateId: id,
+      candidateDirectoryId: directoryId,
     })),
     ...leader,
   }
   return {
     clusterId,
     topics: inMetadataTopic(partition),
-    leaderEndpoints: leaderEndpoints(endpoint),
+    leaderEndpoints: [...endpoints],
   }
 }
 
 export function epochResponseOf(
   errorCode: ErrorCode,
   known: LeaderAndEpoch,
-  endpoint: VoterEndpoint | null,
+  address: Address | null,
 ): Input<BeginQuorumEpochResponse & EndQuorumEpochResponse> {
   const partition = { partitionIndex: METADATA_PARTITION, errorCode, ...known }
-  return { topics: inMetadataTopic(partition), ...nodeEndpoints(endpoint) }
+  return { topics: inMetadataTopic(partition), ...nodeEndpoints(known.leaderId, address) }
 }
 
 /** Maps the zero UUID, which means an unknown directory, to null. */
@@ -132,14 +137,11 @@ function inMetadataTopic<P>(partition: P) {
   return [{ topicName: METADATA_TOPIC, partitions: [partition] }]
 }
 
-function nodeEndpoints(endpoint: VoterEndpoint | null) {
-  if (endpoint === null) return {}
-  const { nodeId, host, port } = endpoint
-  return { nodeEndpoints: [{ nodeId, host, port }] }
-}
-
-function leaderEndpoints(endpoint: VoterEndpoint | null) {
-  if (endpoint === null) return []
-  const { listenerName, host, port } = endpoint
-  return [{ name: listenerName, host, port }]
+/** The leader's address, as a response carries it. */
+export function nodeEndpoints(
+  nodeId: BrokerId,
+  address: Address | null,
+): { nodeEndpoints?: NodeEndpoint[] } {
+  if (address === null) return {}
+  return { nodeEndpoints: [{ nodeId, host: address.host, port: address.port }] }
 }

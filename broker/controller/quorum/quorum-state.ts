@@ -1,6 +1,5 @@
 import { assert } from '../../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
-import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
 import type { Random } from '../../../src/ports/random.ts'
@@ -16,12 +15,13 @@ import {
 } from './election-state.ts'
 import { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
+import type { Membership } from './membership.ts'
 import { Prospective, type ProspectiveFields } from './prospective.ts'
 import type { RaftConfig } from './raft-options.ts'
 import { Resigned } from './resigned.ts'
 import { Unattached } from './unattached.ts'
 import { VoteTally } from './vote-tally.ts'
-import type { ReplicaKey, VoterSet } from './voter-set.ts'
+import type { ReplicaKey } from './voter-set.ts'
 
 export const QUORUM_STATE_KEY = 'quorum-state'
 const MAX_EPOCH = 0x7fff_ffff
@@ -30,9 +30,7 @@ export type Role = Unattached | Prospective | Candidate | Leader | Follower | Re
 export type RoleKind = Role['kind']
 
 export interface QuorumStateOptions {
-  readonly nodeId: BrokerId
-  readonly directoryId: Uuid
-  readonly voters: VoterSet
+  readonly membership: Membership
   readonly config: RaftConfig
   readonly clock: Clock
   readonly random: Random
@@ -53,7 +51,6 @@ const WITHIN_EPOCH: Readonly<Record<RoleKind, readonly RoleKind[]>> = {
 }
 
 const TO_HIGHER_EPOCH: ReadonlySet<RoleKind> = new Set<RoleKind>(['unattached', 'follower'])
-const OBSERVER_ROLES: ReadonlySet<RoleKind> = new Set<RoleKind>(['unattached', 'follower'])
 
 /**
  * Holds this node's role, checks every transition and persists the election state (KIP-595,
@@ -72,7 +69,7 @@ const OBSERVER_ROLES: ReadonlySet<RoleKind> = new Set<RoleKind>(['unattached', '
  *   candidate    prospective  the election fails or times out
  *   candidate    leader       a majority grants the vote
  *   candidate    follower     another voter wins the epoch
- *   leader       resigned     it shuts down, or no majority fetches for 1.5 fetch timeouts
+ *   leader       resigned     it shuts down or is removed, or no majority fetches for 1.5 timeouts
  *   follower     prospective  fetches time out or fail twice, or the leader resigns (voters only)
  *   resigned     unattached   the election timeout expires (epoch + 1)
  *
@@ -92,7 +89,7 @@ export class QuorumState {
 
   constructor(options: QuorumStateOptions, lastLogEpoch: LeaderEpoch, isLogEmpty: boolean) {
     this.#options = options
-    this.#self = { id: options.nodeId, directoryId: options.directoryId }
+    this.#self = options.membership.self
     const found = options.store.get(QUORUM_STATE_KEY)
     this.#stored = fromStored(found)
     this.#role = this.#restored(lastLogEpoch, isLogEmpty)
@@ -114,17 +111,9 @@ export class QuorumState {
     return this.#role.leaderId
   }
 
-  get isVoter(): boolean {
-    return this.#options.voters.has(this.#self.id)
-  }
-
   /** The stored vote for the current epoch, or -1. */
   get votedFor(): BrokerId {
     return this.#stored.votedId
-  }
-
-  get isSoleVoter(): boolean {
-    return this.isVoter && this.#options.voters.size === 1
   }
 
   /** Incremented by each write of the state. Outgoing messages wait for it to be durable. */
@@ -151,9 +140,7 @@ export class QuorumState {
   becomeUnattached(epoch: LeaderEpoch, deadlineMs?: number): void {
     const votedKey = epoch === this.epoch ? this.#votedKey() : null
     const electionDeadlineMs = deadlineMs ?? this.#remainingDeadlineMs()
-    this.#transitionTo(
-      new Unattached(epoch, votedKey, this.isVoter ? electionDeadlineMs : Infinity),
-    )
+    this.#transitionTo(new Unattached(epoch, votedKey, electionDeadlineMs))
   }
 
   voteFor(candidate: ReplicaKey): void {
@@ -164,7 +151,7 @@ export class QuorumState {
     )
     assert(role.votedKey === null, 'A node can vote only once per epoch')
     assert(role.leaderId === NO_NODE, 'A node cannot vote once the leader is known')
-    const deadlineMs = this.isVoter ? this.electionDeadlineMs() : Infinity
+    const deadlineMs = this.electionDeadlineMs()
     this.#transitionTo(
       role.kind === 'unattached'
         ? new Unattached(role.epoch, candidate, deadlineMs)
@@ -175,8 +162,10 @@ export class QuorumState {
 
   /** Starts a pre-vote in the current epoch. The node's own pre-vote counts immediately. */
   becomeProspective(): void {
-    const tally = new VoteTally(this.#options.voters)
-    if (this.isVoter) tally.record(this.#self.id, true)
+    const { voters, isVoter, canLead } = this.#options.membership
+    assert(canLead || this.#role.kind === 'candidate', 'An observer cannot start an election')
+    const tally = new VoteTally(voters)
+    if (isVoter) tally.record(this.#self.id, true)
     this.#transitionTo(
       new Prospective({
         epoch: this.epoch,
@@ -190,10 +179,11 @@ export class QuorumState {
 
   /** Starts the next epoch with a vote for this node. */
   becomeCandidate(): void {
-    const { voters, events } = this.#options
+    const { membership, events } = this.#options
+    assert(membership.canLead, 'An observer cannot be a candidate')
     const epoch = this.epoch + 1
     assert(epoch <= MAX_EPOCH, 'The quorum epoch has overflowed')
-    const tally = new VoteTally(voters)
+    const tally = new VoteTally(membership.voters)
     this.#transitionTo(new Candidate(epoch, this.#self, this.electionDeadlineMs(), tally))
     events.emit('quorum.voted', { epoch, candidate: this.#self.id })
   }
@@ -203,11 +193,11 @@ export class QuorumState {
     const role = this.#role
     assert(role.kind === 'candidate' && role.tally.isGranted, 'Only an elected candidate can lead')
     assert(this.isDurable, 'A candidate cannot lead before its own vote is durable')
-    const { voters, clock, config, events } = this.#options
+    const { membership, clock, config, events } = this.#options
     const leader = new Leader({
       epoch: role.epoch,
       self: this.#self,
-      voters,
+      voters: membership.voters,
       granting: role.tally.granting(),
       epochStartOffset,
       nowMs: clock.monoMs(),
@@ -225,7 +215,6 @@ export class QuorumState {
 
   becomeFollower(epoch: LeaderEpoch, leaderId: BrokerId): void {
     assert(leaderId !== this.#self.id, 'A node cannot follow itself')
-    assert(this.#options.voters.has(leaderId), `Leader ${leaderId} is not a voter`)
     const isSameEpoch = epoch === this.epoch
     assert(
       !isSameEpoch || this.leaderId === NO_NODE || this.leaderId === leaderId,
@@ -264,26 +253,27 @@ export class QuorumState {
   }
 
   #restored(lastLogEpoch: LeaderEpoch, isLogEmpty: boolean): Role {
-    const { clock, config, voters } = this.#options
+    const { clock, config, membership } = this.#options
+    const { voters, isVoter, canLead } = membership
     const { leaderEpoch: epoch, leaderId } = this.#stored
     const votedKey = votedKeyOf(this.#stored)
     const isSelfVote = votedKey?.id === this.#self.id
-    const deadlineMs = this.isVoter ? this.electionDeadlineMs() : Infinity
+    const deadlineMs = this.electionDeadlineMs()
     if (lastLogEpoch > epoch) return new Unattached(lastLogEpoch, null, deadlineMs)
-    if (this.isSoleVoter) return new Unattached(epoch, votedKey, clock.monoMs())
+    if (isVoter && voters.size === 1) return new Unattached(epoch, votedKey, clock.monoMs())
     const hasLed = leaderId === this.#self.id || (isSelfVote && lastLogEpoch === epoch)
-    if (this.isVoter && hasLed) {
+    if (canLead && hasLed) {
       const successors = voters.othersThan(this.#self.id)
       return new Resigned({ epoch, self: this.#self, electionDeadlineMs: deadlineMs, successors })
     }
-    if (voters.has(leaderId) && leaderId !== this.#self.id) {
+    if (membership.addressOf(leaderId) !== null && leaderId !== this.#self.id) {
       const fetchDeadlineMs = clock.monoMs() + config.fetchTimeoutMs
       return new Follower({ epoch, leaderId, votedKey, fetchDeadlineMs })
     }
-    if (this.isVoter && isSelfVote) {
+    if (canLead && isSelfVote) {
       return new Candidate(epoch, this.#self, deadlineMs, new VoteTally(voters))
     }
-    const isNew = epoch === 0 && isLogEmpty && this.#self.id === voters.lowestId
+    const isNew = epoch === 0 && isLogEmpty && this.#self.id === voters.ids[0]
     return new Unattached(epoch, votedKey, isNew ? clock.monoMs() : deadlineMs)
   }
 
@@ -305,10 +295,6 @@ export class QuorumState {
   #assertLegal(last: Role, next: Role): void {
     const transition = `${last.kind} of epoch ${last.epoch} to ${next.kind} of epoch ${next.epoch}`
     assert(next.epoch >= last.epoch, `The epoch must not decrease: ${transition}`)
-    assert(
-      this.isVoter || OBSERVER_ROLES.has(next.kind),
-      `An observer cannot transition from ${transition}`,
-    )
     const isCandidacy = last.kind === 'prospective' && next.kind === 'candidate'
     const isLegal =
       next.epoch === last.epoch

@@ -9,9 +9,11 @@ import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
 import { ErrorCode, errorName } from '../../../src/wire/error-codes.ts'
+import { forEachBatch } from '../../../src/wire/record-batch.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { truncateToLatestSnapshot } from './metadata-log.ts'
 import type { SnapshotFiles, SnapshotId } from './snapshot-files.ts'
+import { VoterHistory } from './voter-history.ts'
 
 /** The maximum size of one read, for a fetch or for the commit feed. */
 export const MAX_READ_BYTES = 1024 * 1024
@@ -37,11 +39,12 @@ export interface RaftLogOptions {
 }
 
 /**
- * The metadata log, with the durable offset, high watermark and divergence checks that Raft needs.
- * One fsync runs at a time and covers everything appended before it started.
+ * The metadata log, with the durable offset, high watermark, voter sets and divergence checks that
+ * Raft needs. One fsync runs at a time and covers everything appended before it started.
  */
 export class RaftLog {
   readonly snapshots: SnapshotFiles
+  readonly voterHistory = new VoterHistory()
   readonly #log: PartitionLog
   readonly #clock: Clock
   readonly #events: EventSink
@@ -53,6 +56,7 @@ export class RaftLog {
   /** Incremented on truncation. An earlier fsync does not cover records appended afterwards. */
   #generation = 0
 
+  /** Reads the voter sets. Throws `DiskError` and `WireError`. */
   constructor(options: RaftLogOptions) {
     this.snapshots = options.snapshots
     this.#log = options.log
@@ -61,6 +65,7 @@ export class RaftLog {
     this.#onFlushed = options.onFlushed
     this.#highWatermark = options.log.logStartOffset
     this.#durableEnd = options.log.logStartOffset
+    this.#loadVoters()
   }
 
   get startOffset(): Offset {
@@ -87,7 +92,7 @@ export class RaftLog {
   }
 
   /** A snapshot holds only committed records, so it can be ahead of the high watermark. */
-  get #committedEnd(): Offset {
+  get committedEnd(): Offset {
     return Math.max(this.#highWatermark, this.snapshots.latest?.endOffset ?? 0)
   }
 
@@ -108,15 +113,20 @@ export class RaftLog {
     )
     assert(result.error === ErrorCode.NONE, `The leader append failed: ${errorName(result.error)}`)
     assert(result.baseOffset === expected, 'The leader must append at the log end offset')
+    this.voterHistory.addBatches(batch, expected, this.endOffset)
     this.flush()
     return result.lastOffset
   }
 
   /** Returns an error if the batches are corrupt or do not continue the log. Throws `DiskError`. */
   appendAsFollower(batches: Buffer, epoch: LeaderEpoch): ErrorCode {
+    const startOffset = this.endOffset
     const { error } = withDiskErrors(() =>
       this.#log.appendAsFollower(batches, this.#clock.wallMs(), epoch),
     )
+    if (this.endOffset > startOffset) {
+      this.voterHistory.addBatches(batches, startOffset, this.endOffset)
+    }
     this.flush()
     return error
   }
@@ -157,11 +167,12 @@ export class RaftLog {
     const isConflicting = this.snapshots.ids.some(
       (id) => id.endOffset === endOffset && id.epoch !== epoch,
     )
-    if (isConflicting || endOffset < this.#committedEnd) throw this.#committedLoss(endOffset, epoch)
+    if (isConflicting || endOffset < this.committedEnd) throw this.#committedLoss(endOffset, epoch)
     const from = this.endOffset
     truncateToLatestSnapshot(this.#log, this.snapshots)
     if (this.startOffset !== endOffset) return
     this.snapshots.removeBefore({ endOffset, epoch })
+    this.#loadVoters()
     this.#generation += 1
     this.#durableEnd = this.endOffset
     this.updateHighWatermark(endOffset)
@@ -183,6 +194,7 @@ export class RaftLog {
       this.#log.incrementLogStartOffset(next.endOffset)
       this.#log.deleteOldSegments(nowMs)
       this.snapshots.removeBefore(next)
+      this.voterHistory.removeBefore(next.endOffset)
       this.#events.emit('quorum.log-trimmed', { startOffset: next.endOffset })
     }
   }
@@ -218,18 +230,36 @@ export class RaftLog {
     const limit = leaderEnd.epoch === 0 ? this.endOffset : own.endOffset
     const offset = isSameEpoch ? Math.min(limit, leaderEnd.endOffset) : own.endOffset
     if (offset >= this.endOffset) return
-    if (offset < this.#committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
+    if (offset < this.committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
     const from = this.endOffset
     this.#log.truncateTo(offset)
     this.#generation += 1
     const to = this.endOffset
     assert(to >= this.#highWatermark, `Truncated to ${to}, below the high watermark`)
     this.#durableEnd = Math.min(this.#durableEnd, to)
+    this.voterHistory.truncateTo(to)
     this.#events.emit('quorum.truncated', { from, to, epoch: leaderEnd.epoch })
   }
 
+  /** Reads the voter sets of the latest snapshot and of the records after it. */
+  #loadVoters(): void {
+    const { latest } = this.snapshots
+    if (latest !== null) this.voterHistory.restartAt(latest.endOffset, this.snapshots.head(latest))
+
+    let offset = Math.max(latest?.endOffset ?? 0, this.startOffset)
+    while (offset < this.endOffset) {
+      const startOffset = offset
+      const batches = this.read(startOffset, this.endOffset, MAX_READ_BYTES)
+      forEachBatch(batches, ({ lastOffset }) => {
+        offset = lastOffset + 1
+      })
+      if (offset <= startOffset) throw new DiskError('EIO', `Cannot read metadata offset ${offset}`)
+      this.voterHistory.addBatches(batches, startOffset, offset)
+    }
+  }
+
   #committedLoss(to: Offset, epoch: LeaderEpoch): CommittedLossError {
-    const highWatermark = this.#committedEnd
+    const highWatermark = this.committedEnd
     this.#events.emit('quorum.committed-lost', { to, highWatermark, epoch })
     return new CommittedLossError(
       `Cannot truncate the metadata log to offset ${to}, because it is committed up to ` +

@@ -2,6 +2,7 @@ import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
+import type { Address } from '../../../src/ports/network.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { Store } from '../../../src/ports/store.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
@@ -9,12 +10,12 @@ import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import type { CommittedBatch } from './committed-batch.ts'
 import type { SnapshotFiles, SnapshotId } from './snapshot-files.ts'
-import type { Voter } from './voter-set.ts'
+import type { Endpoint, StaticVoter, VoterSet } from './voter-set.ts'
 
-/** Sends requests to voters. `done` is called once, asynchronously. */
+/** Sends requests to controllers. `done` is called once, asynchronously. */
 export interface RaftTransport {
   send<Req, Res>(
-    toNodeId: BrokerId,
+    to: Address,
     api: Api<Req, Res>,
     version: number,
     body: Input<Req>,
@@ -47,9 +48,7 @@ export interface RaftOptions {
   readonly nodeId: BrokerId
   readonly clusterId: string
   readonly directoryId: Uuid
-  readonly voters: readonly Voter[]
-  /** The voters' listener name, as advertised to other nodes. Defaults to CONTROLLER. */
-  readonly listenerName?: string | undefined
+  readonly quorum: QuorumSettings
   readonly config: RaftConfig
   /** The `WorkBudget` for delivering committed batches in one turn. Default: unlimited. */
   readonly sliceBytes?: number
@@ -63,7 +62,20 @@ export interface RaftOptions {
   readonly listener: RaftListener
 }
 
-/** Quorum timing, from Kafka's `controller.quorum.*` configs. */
+/** What a node knows about the quorum before it reads its log. */
+export interface QuorumSettings {
+  /** `controller.quorum.voters`, which may be empty. */
+  readonly staticVoters: readonly StaticVoter[]
+  /** The voters that the metadata directory was formatted with, or null. */
+  readonly initialVoters: VoterSet | null
+  readonly bootstrapServers: readonly Address[]
+  /** The first of `controller.listener.names`, in upper case. */
+  readonly listenerName: string
+  /** This node's controller listeners; none on a broker. An unspecified host is empty. */
+  readonly endpoints: readonly Endpoint[]
+}
+
+/** From Kafka's `controller.quorum.*` configs. */
 export interface RaftConfig {
   /** A voter without a leader starts an election after a random time in [t, 2t). */
   readonly electionTimeoutMs: number
@@ -75,4 +87,6 @@ export interface RaftConfig {
   readonly retryBackoffMs: number
   /** How long the leader may hold a fetch that has nothing to return. */
   readonly fetchMaxWaitMs: number
+  /** Whether a controller that is not a voter of a dynamic quorum adds itself. */
+  readonly autoJoin: boolean
 }

@@ -1,6 +1,7 @@
 import { assert } from '../../../src/base/assert.ts'
 import {
   CommittedLossError,
+  ConnectionError,
   CorruptionError,
   DiskError,
   KafketteError,
@@ -8,6 +9,7 @@ import {
 } from '../../../src/base/errors.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Timer } from '../../../src/ports/clock.ts'
+import type { Address } from '../../../src/ports/network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { encodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
@@ -23,13 +25,15 @@ import type { SnapshotId } from './snapshot-files.ts'
 import { fetchSnapshot } from './snapshot-server.ts'
 import { takeSnapshot, type SnapshotInput } from './take-snapshot.ts'
 import { QuorumFetcher } from './fetcher.ts'
+import { Membership } from './membership.ts'
 import { Outbox } from './outbox.ts'
 import { describeQuorum } from './quorum-description.ts'
 import { QuorumState, type Role, type RoleKind } from './quorum-state.ts'
 import type { RaftContext } from './raft-context.ts'
 import { RaftLog } from './raft-log.ts'
 import type { RaftOptions } from './raft-options.ts'
-import { VoterSet } from './voter-set.ts'
+import { VoterChanges } from './voter-changes.ts'
+import type { VoterSet } from './voter-set.ts'
 
 export type { CommittedBatch } from './committed-batch.ts'
 export type { RaftConfig } from './raft-options.ts'
@@ -48,7 +52,8 @@ interface Stopping {
 }
 
 /**
- * One voter or observer of the metadata quorum (KIP-595, with the pre-vote of KIP-996).
+ * One voter or observer of the metadata quorum (KIP-595), with pre-votes (KIP-996) and voter changes
+ * (KIP-853).
  *
  * Each request, response, timer and completed write runs as one step, and steps never nest. A step
  * applies its input, polls the current role until nothing more is due, notifies the listener, and
@@ -64,6 +69,8 @@ export class Raft {
   readonly #feed: CommitFeed
   readonly #outbox = new Outbox()
   readonly #deferred: (() => void)[] = []
+  /** Created by the first request, so that its code is not loaded at startup. */
+  #voterChanges: VoterChanges | null = null
   #phase: 'new' | 'running' | 'stopped' = 'new'
   #isInStep = false
   /** The disk failed outside a step, and the step that handles the fault is scheduled. */
@@ -74,12 +81,12 @@ export class Raft {
   #activatedEpoch: LeaderEpoch | null = null
   #notifiedLeaderId: BrokerId = NO_NODE
   #notifiedEpoch: LeaderEpoch = 0
+  #notifiedVoters: VoterSet
 
   /** Reads the stored quorum state and may throw `CorruptionError`. Call `start` to run. */
   constructor(options: RaftOptions) {
     const { nodeId, clusterId, directoryId, config, clock, random, events, store } = options
     this.#options = options
-    const voters = new VoterSet(options.voters, options.listenerName)
     const onWritten = (error: Error | null): void =>
       this.#runStep(() => {
         if (error !== null) this.#fail(error)
@@ -87,8 +94,10 @@ export class Raft {
       })
     const { log: partitionLog, snapshots } = options
     const log = new RaftLog({ log: partitionLog, snapshots, clock, events, onFlushed: onWritten })
+    const membership = new Membership(options, log)
+    this.#notifiedVoters = membership.voters
     const state = new QuorumState(
-      { nodeId, directoryId, voters, config, clock, random, store, events, onStored: onWritten },
+      { membership, config, clock, random, store, events, onStored: onWritten },
       log.lastEpoch,
       log.endOffset === 0,
     )
@@ -96,7 +105,7 @@ export class Raft {
       nodeId,
       clusterId,
       directoryId,
-      voters,
+      membership,
       config,
       clock,
       random,
@@ -106,8 +115,8 @@ export class Raft {
       lostElections: 0,
       output: (send) => this.#outbox.add(state.version, send),
       step: (step) => this.#runStep(step),
-      sendRequest: (toNodeId, api, version, body, done) =>
-        this.#sendRequest(toNodeId, api, version, body, done),
+      sendRequest: (to, api, version, body, done) =>
+        this.#sendRequest(to, api, version, body, done),
     }
     this.#elections = new Elections(this.#context)
     this.#announcer = new EpochAnnouncer(this.#context)
@@ -144,7 +153,16 @@ export class Raft {
 
   /** False on an observer, which replicates the log but does not vote. */
   get isVoter(): boolean {
-    return this.#context.state.isVoter
+    return this.#context.membership.isVoter
+  }
+
+  /** The level in this node's log, which applies before it is committed. */
+  get kraftVersion(): number {
+    return this.#context.membership.kraftVersion
+  }
+
+  get membership(): Membership {
+    return this.#context.membership
   }
 
   get votedFor(): BrokerId {
@@ -167,7 +185,7 @@ export class Raft {
    * asynchronously. Safe to call twice.
    */
   stop(done: () => void = () => {}): void {
-    const { clock, config, state, voters } = this.#context
+    const { clock, config, state } = this.#context
     if (this.#phase !== 'running') {
       this.#phase = 'stopped'
       clock.after(0, 'raft.stopped', done)
@@ -184,7 +202,7 @@ export class Raft {
     }
     this.#runStep(() => {
       if (state.role.kind === 'leader') state.becomeResigned('shutdown')
-      if (state.role.kind !== 'resigned' || voters.size === 1) this.#halt()
+      if (state.role.kind !== 'resigned') this.#halt()
     })
   }
 
@@ -311,10 +329,11 @@ export class Raft {
   /** Handles a Fetch of the metadata partition. The response may take up to `maxWaitMs`. */
   handleFetch(
     version: number,
+    listenerName: string,
     request: RequestOf<'Fetch'>,
     respond: (response: Input<ResponseOf<'Fetch'>>) => void,
   ): void {
-    this.#handle(respond, () => this.#fetchServer.handle(version, request, respond))
+    this.#handle(respond, () => this.#fetchServer.handle(version, listenerName, request, respond))
   }
 
   handleFetchSnapshot(
@@ -326,6 +345,52 @@ export class Raft {
       const response = fetchSnapshot(this.#context, version, request)
       this.#context.output(() => respond(response))
     })
+  }
+
+  handleAddVoter(
+    request: RequestOf<'AddRaftVoter'>,
+    respond: (response: Input<ResponseOf<'AddRaftVoter'>>) => void,
+  ): void {
+    this.#handle(respond, () => this.#changes.add(request, respond))
+  }
+
+  handleRemoveVoter(
+    request: RequestOf<'RemoveRaftVoter'>,
+    respond: (response: Input<ResponseOf<'RemoveRaftVoter'>>) => void,
+  ): void {
+    this.#handle(respond, () => this.#changes.remove(request, respond))
+  }
+
+  handleUpdateVoter(
+    request: RequestOf<'UpdateRaftVoter'>,
+    respond: (response: Input<ResponseOf<'UpdateRaftVoter'>>) => void,
+  ): void {
+    this.#handle(respond, () => {
+      const response = this.#changes.update(request)
+      this.#context.output(() => respond(response))
+    })
+  }
+
+  /** Whether this node leads a static quorum whose voters all support kraft.version 1. */
+  get canUpgradeKRaftVersion(): boolean {
+    return this.#changes.upgradedVoters() !== null
+  }
+
+  /**
+   * Makes the quorum dynamic, if `canUpgradeKRaftVersion`. The caller must then `append` a record,
+   * which reports a failure of this write too, and whose commit covers it.
+   */
+  upgradeKRaftVersion(): void {
+    try {
+      this.#guarded(() => this.#changes.upgrade())
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+    }
+  }
+
+  get #changes(): VoterChanges {
+    this.#voterChanges ??= new VoterChanges(this.#context)
+    return this.#voterChanges
   }
 
   /** Handles DescribeQuorum. The default version omits the fields added in version 2. */
@@ -366,6 +431,7 @@ export class Raft {
       if (!isFault(error)) throw error
       this.#fail(error)
     }
+    this.#reportVoters()
     while (this.#notifyListener()) continue
     this.#outbox.release(this.#context.state.durableVersion)
   }
@@ -383,12 +449,13 @@ export class Raft {
   }
 
   #poll(role: Role, nowMs: number): number {
-    const waitingMs = this.#fetchServer.poll(nowMs)
+    const changeMs = this.#voterChanges?.poll(nowMs) ?? Infinity
+    const waitingMs = Math.min(changeMs, this.#fetchServer.poll(nowMs))
     return Math.min(waitingMs, this.#pollStopping(role, nowMs), this.#pollRole(role, nowMs))
   }
 
   #pollRole(role: Role, nowMs: number): number {
-    const { state } = this.#context
+    const { state, membership } = this.#context
     switch (role.kind) {
       case 'unattached':
         return Math.min(this.#elections.poll(role, nowMs), this.#fetcher.poll(role, nowMs))
@@ -396,12 +463,16 @@ export class Raft {
       case 'candidate':
         return this.#elections.poll(role, nowMs)
       case 'follower': {
-        const deadlineMs = state.isVoter ? role.fetchDeadlineMs : Infinity
+        const deadlineMs = membership.canLead ? role.fetchDeadlineMs : Infinity
         if (nowMs < deadlineMs) return Math.min(deadlineMs, this.#fetcher.poll(role, nowMs))
         state.becomeProspective()
         return nowMs
       }
       case 'leader':
+        if (!membership.canLead) {
+          state.becomeResigned('removed from the voters')
+          return nowMs
+        }
         if (nowMs < role.checkQuorumDeadlineMs) {
           return Math.min(role.checkQuorumDeadlineMs, this.#announcer.pollLeader(role, nowMs))
         }
@@ -421,6 +492,15 @@ export class Raft {
     const isDone = role.kind !== 'resigned' || role.unackedVoters.length === 0
     if (isDone || nowMs >= this.#stopping.deadlineMs) this.#halt()
     return this.#stopping?.deadlineMs ?? Infinity
+  }
+
+  #reportVoters(): void {
+    const { membership, events } = this.#context
+    const { voters, kraftVersion } = membership
+    if (voters === this.#notifiedVoters) return
+
+    this.#notifiedVoters = voters
+    events.emit('quorum.voters-changed', { voters: voters.ids, kraftVersion })
   }
 
   /** Reports one pending change to the listener. Returns true if there was one. */
@@ -459,15 +539,20 @@ export class Raft {
   }
 
   #sendRequest<Req, Res>(
-    toNodeId: BrokerId,
+    to: Address | null,
     api: Api<Req, Res>,
     version: number,
     body: Input<Req>,
     done: (error: Error | null, response: Res | null) => void,
   ): void {
-    const { transport, config } = this.#options
+    const { transport, config, clock } = this.#options
+    if (to === null) {
+      const error = new ConnectionError(`The receiver of ${api.name} has no known address`)
+      clock.after(0, 'raft.no-address', () => this.#runStep(() => done(error, null)))
+      return
+    }
     this.#context.output(() => {
-      transport.send(toNodeId, api, version, body, config.requestTimeoutMs, (error, response) =>
+      transport.send(to, api, version, body, config.requestTimeoutMs, (error, response) =>
         this.#runStep(() => done(error, response)),
       )
     })
@@ -504,6 +589,7 @@ export class Raft {
     log.stop()
     this.#feed.close()
     this.#fetchServer.poll(clock.monoMs())
+    this.#voterChanges?.poll(clock.monoMs())
     if (this.#timer !== null) clock.cancel(this.#timer)
     this.#timer = null
     const stopping = this.#stopping

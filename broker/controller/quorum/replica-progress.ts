@@ -1,5 +1,5 @@
 import type { Offset, TimestampMs } from '../../../src/base/ids.ts'
-import type { ReplicaKey } from './voter-set.ts'
+import type { ReplicaKey, Voter } from './voter-set.ts'
 
 export interface FetchObservation {
   readonly fetchOffset: Offset
@@ -20,6 +20,8 @@ export class ReplicaProgress {
   lastCaughtUpTimestampMs: TimestampMs = -1
   /** When the replica last acknowledged a BeginQuorumEpoch request. */
   announcedAtMs = -Infinity
+  /** What a static voter last sent in UpdateRaftVoter. */
+  description: Voter | null = null
   #leaderEndAtLastFetch: Offset = -1
 
   constructor(key: ReplicaKey) {

@@ -66,10 +66,10 @@ export class SnapshotFetcher {
     const download = this.#download
     if (download === null || this.#isBusy) return
     this.#isBusy = true
-    const { leaderId } = download.role
+    const leader = this.#context.membership.addressOf(download.role.leaderId)
     const request = this.#requestOf(download)
     this.#context.sendRequest(
-      leaderId,
+      leader,
       fetchSnapshotApi,
       FETCH_SNAPSHOT_VERSION,
       request,
@@ -108,8 +108,8 @@ export class SnapshotFetcher {
       return
     }
     const { errorCode, currentLeader, unalignedRecords, position, size } = partition
-    const { leaderId, leaderEpoch } = currentLeader
-    const isHandled = handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)
+    const { nodeEndpoints } = response
+    const isHandled = handleCommonResponse(this.#context, errorCode, currentLeader, nodeEndpoints)
     if (isHandled || state.role !== role) return this.#abandon()
     // The leader may have deleted this snapshot. The next Fetch returns a newer one.
     if (errorCode !== ErrorCode.NONE || position !== file.size) return this.#abandon()

@@ -25,7 +25,7 @@ const HEADER_BYTES = 64 * 1024
 /**
  * The snapshot files, stored next to the log segments under Kafka's names (KIP-630). A file gets
  * its final name only when it is complete and durable. The checkpoint at offset 0 is excluded,
- * because it holds only the voters that the directory was formatted with.
+ * because it holds only what the directory was formatted with.
  */
 export class SnapshotFiles {
   readonly #disk: Disk
@@ -67,7 +67,12 @@ export class SnapshotFiles {
 
   /** The timestamp of the last record covered. Throws `DiskError` and `WireError`. */
   lastTimestampMs(id: SnapshotId): TimestampMs {
-    return lastContainedTimestampOf(this.read(id, 0, HEADER_BYTES))
+    return lastContainedTimestampOf(this.head(id))
+  }
+
+  /** The first bytes, which contain the header and the voters. Throws `DiskError`. */
+  head(id: SnapshotId): Buffer {
+    return this.read(id, 0, HEADER_BYTES)
   }
 
   size(id: SnapshotId): number {

@@ -5,7 +5,7 @@ import type {
 } from '../../../src/wire/messages/59-fetch-snapshot.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import { METADATA_TOPIC } from '../../metadata/topic-name.ts'
-import { METADATA_PARTITION } from './quorum-messages.ts'
+import { METADATA_PARTITION, nodeEndpoints } from './quorum-messages.ts'
 import type { RaftContext } from './raft-context.ts'
 import { MAX_READ_BYTES } from './raft-log.ts'
 
@@ -20,7 +20,7 @@ export function fetchSnapshot(
   version: number,
   request: FetchSnapshotRequest,
 ): Input<FetchSnapshotResponse> {
-  const { clusterId, state, voters } = context
+  const { clusterId, state, membership } = context
   if (request.clusterId !== null && request.clusterId !== clusterId) {
     return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID }
   }
@@ -36,16 +36,14 @@ export function fetchSnapshot(
   const currentLeader = { leaderId: state.leaderId, leaderEpoch: state.epoch }
   const common = { index: partition.partition, currentLeader, unalignedRecords: Buffer.alloc(0) }
   const topics = [{ name: topic.name, partitions: [{ ...common, ...result }] }]
-  const leader = voters.get(state.leaderId)
-  if (leader === null || version < ENDPOINTS_VERSION) return { topics }
-  const { nodeId, host, port } = leader
-  return { topics, nodeEndpoints: [{ nodeId, host, port }] }
+  if (version < ENDPOINTS_VERSION) return { topics }
+  return { topics, ...nodeEndpoints(state.leaderId, membership.addressOf(state.leaderId)) }
 }
 
 function readChunk(
   { state, log, clock }: RaftContext,
   { replicaId, maxBytes }: FetchSnapshotRequest,
-  { currentLeaderEpoch, snapshotId, position }: Partition,
+  { currentLeaderEpoch, snapshotId, position, replicaDirectoryId }: Partition,
 ): PartitionResult {
   const { role } = state
   if (currentLeaderEpoch < state.epoch) return { errorCode: ErrorCode.FENCED_LEADER_EPOCH }
@@ -54,7 +52,7 @@ function readChunk(
   if (!log.snapshots.has(snapshotId)) return { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND }
   const size = log.snapshots.size(snapshotId)
   if (position < 0 || position >= size) return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE }
-  role.onVoterContact(replicaId, clock.monoMs())
+  role.onVoterContact({ id: replicaId, directoryId: replicaDirectoryId }, clock.monoMs())
   const length = Math.max(0, Math.min(maxBytes, MAX_READ_BYTES))
   const unalignedRecords = log.snapshots.read(snapshotId, position, length)
   return { errorCode: ErrorCode.NONE, snapshotId, size, position, unalignedRecords }

@@ -2,6 +2,7 @@ import { DiskError } from '../../../src/base/errors.ts'
 import type { TimestampMs } from '../../../src/base/ids.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import { snapshotBatches } from '../../metadata/snapshot-batches.ts'
+import { dynamicQuorumRecords } from './control-records.ts'
 import type { RaftContext } from './raft-context.ts'
 import type { SnapshotRetention } from './raft-log.ts'
 import type { SnapshotId } from './snapshot-files.ts'
@@ -32,9 +33,10 @@ export function takeSnapshot(
     })
   try {
     const file = log.snapshots.create(id)
-    file.append(
-      snapshotBatches({ ...contents, epoch: id.epoch, nowMs: Math.floor(clock.wallMs()) }),
-    )
+    const entry = log.voterHistory.before(id.endOffset)
+    const controls = entry === null ? [] : dynamicQuorumRecords(entry.voters)
+    const nowMs = Math.floor(clock.wallMs())
+    file.append(snapshotBatches({ ...contents, controls, epoch: id.epoch, nowMs }))
     file.finish(end)
   } catch (error) {
     if (!(error instanceof DiskError)) throw error

@@ -8,7 +8,7 @@ export class Unattached {
   readonly epoch: LeaderEpoch
   readonly leaderId: BrokerId = NO_NODE
   readonly votedKey: ReplicaKey | null
-  /** Monotonic; `Infinity` for an observer. */
+  /** Monotonic. An observer lets it pass. */
   readonly electionDeadlineMs: number
 
   constructor(epoch: LeaderEpoch, votedKey: ReplicaKey | null, electionDeadlineMs: number) {

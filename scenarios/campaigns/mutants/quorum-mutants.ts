@@ -105,8 +105,8 @@ export const QUORUM_MUTANTS: readonly Mutant[] = mutantsOf('quorum', [
       'CRASH',
     ],
     file: 'broker/controller/quorum/fetcher.ts',
-    find: 'if (state.isVoter && log.durableEnd < log.endOffset) return Infinity',
-    replace: 'if (state.isVoter && log.durableEnd < 0) return Infinity',
+    find: 'if (membership.isController && log.durableEnd < log.endOffset) return Infinity',
+    replace: 'if (membership.isController && log.durableEnd < 0) return Infinity',
   },
   {
     name: 'quorum-high-watermark-goes-back',
@@ -135,7 +135,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = mutantsOf('quorum', [
     says: 'a diverged quorum replica deletes its entire log and fetches the leader’s from the start',
     invariants: ['committed-metadata-kept', 'safe-metadata-truncation', 'CRASH'],
     file: 'broker/controller/quorum/raft-log.ts',
-    find: `    if (offset < this.#committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
+    find: `    if (offset < this.committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
     const from = this.endOffset
     this.#log.truncateTo(offset)
     this.#generation += 1

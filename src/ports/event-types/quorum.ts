@@ -27,6 +27,8 @@ export interface QuorumEvents {
   }
   /** This node learned of a new quorum leader or epoch. */
   'quorum.leader-changed': { epoch: number; leader: number }
+  /** This node's log has a new voter set, which applies before it is committed. */
+  'quorum.voters-changed': { voters: readonly number[]; kraftVersion: number }
   /** Another node reported a leader that conflicts with this node's state. */
   'quorum.inconsistent-leader': { epoch: number; leader: number; known: number }
   /** This node resigned as the quorum leader. */

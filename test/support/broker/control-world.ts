@@ -106,6 +106,7 @@ export class ControlWorld {
   /** If set, every append fails with this error. */
   appendError: Error | null = null
   epoch = 1
+  readonly quorum = new TestQuorum(this)
   readonly #properties: Readonly<Record<string, string>>
 
   constructor(options: ControlWorldOptions = {}) {
@@ -133,6 +134,7 @@ export class ControlWorld {
       random,
       events,
       append: (epoch, records) => this.#append(epoch, records),
+      quorum: this.quorum,
       ...options,
     })
   }
@@ -275,6 +277,25 @@ export class ControlWorld {
     for (const record of records) this.log.push({ record, offset: this.lastOffset + 1, epoch })
     if (this.isCommitting) this.commit()
     return this.lastOffset
+  }
+}
+
+/** The quorum as the controller sees it. Tests set its level, and whether it can be upgraded. */
+class TestQuorum {
+  kraftVersion = 0
+  canUpgradeKRaftVersion = true
+  readonly #world: ControlWorld
+
+  constructor(world: ControlWorld) {
+    this.#world = world
+  }
+
+  get logEndOffset(): number {
+    return this.#world.lastOffset + 1
+  }
+
+  upgradeKRaftVersion(): void {
+    this.kraftVersion = 1
   }
 }
 

@@ -74,6 +74,13 @@ export class RaftChecker implements RaftProbe {
     this.#highWatermarks.set(nodeId, 0)
   }
 
+  /** A node with a new disk is another replica, which has promised nothing. */
+  onWipe(nodeId: number): void {
+    this.#epochs.delete(nodeId)
+    for (const key of this.#votes.keys())
+      if (key.startsWith(`${nodeId} in`)) this.#votes.delete(key)
+  }
+
   onRequest(from: number, api: Api<unknown, unknown>, body: unknown): void {
     if (api.key !== VOTE) return
     const vote = onlyPartition<VotePartition>(body)

@@ -1,10 +1,17 @@
 import type { RaftConfig } from '../../../broker/controller/quorum/raft.ts'
+import type { VoterChangeResult } from '../../../broker/controller/quorum/voter-changes.ts'
+import {
+  SUPPORTED_KRAFT_VERSIONS,
+  VoterSet,
+  type Voter,
+} from '../../../broker/controller/quorum/voter-set.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
+import { uuidFromBytes } from '../../../src/base/uuid.ts'
 import type { Latency } from '../../../src/sim/sim-random.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 import { metadataRecord } from '../../../src/wire/metadata-record.ts'
 import { RaftChecker } from './raft-checker.ts'
-import { CONTROLLER_PORT, RaftNode } from './raft-node.ts'
+import { CLUSTER_ID, CONTROLLER_PORT, LISTENER, RaftNode } from './raft-node.ts'
 
 /** A tenth to a fifth of Kafka's defaults, so that a run takes less virtual time. */
 export const FAST_CONFIG: RaftConfig = {
@@ -14,12 +21,17 @@ export const FAST_CONFIG: RaftConfig = {
   requestTimeoutMs: 400,
   retryBackoffMs: 10,
   fetchMaxWaitMs: 100,
+  autoJoin: false,
 }
 
 export interface RaftClusterOptions {
   readonly seed: number
   /** The number of voters. Their IDs start at 1. */
   readonly voters: number
+  /** Whether the voters are formatted with each other, instead of being configured. */
+  readonly isDynamic?: boolean
+  /** The number of controllers that are not voters at first. Their IDs follow the voters'. */
+  readonly spares?: number
   /** The number of observers. Their IDs start at 101. */
   readonly observers?: number
   readonly config?: Partial<RaftConfig>
@@ -31,7 +43,14 @@ export class RaftCluster {
   readonly world: SimWorld
   readonly checker = new RaftChecker()
   readonly voterIds: readonly number[]
+  readonly controllerIds: readonly number[]
   readonly ids: readonly number[]
+  /** The controllers that listen on another port after their next start. */
+  readonly ports = new Map<number, number>()
+  /** Whether nodes that start have controller.quorum.voters. */
+  hasStaticVoters: boolean
+  readonly #initialVoters: VoterSet | null
+  readonly #wipes = new Map<number, number>()
   readonly #config: RaftConfig
   readonly #nodes = new Map<number, RaftNode>()
   #cutsPowerOnCommit = false
@@ -42,7 +61,12 @@ export class RaftCluster {
     this.world = new SimWorld({ seed: options.seed, fsyncLatency: options.fsyncLatency })
     this.#config = { ...FAST_CONFIG, ...options.config }
     this.voterIds = range(1, options.voters)
-    this.ids = [...this.voterIds, ...range(101, options.observers ?? 0)]
+    this.controllerIds = range(1, options.voters + (options.spares ?? 0))
+    this.ids = [...this.controllerIds, ...range(101, options.observers ?? 0)]
+    this.hasStaticVoters = options.isDynamic !== true
+    this.#initialVoters = this.hasStaticVoters
+      ? null
+      : new VoterSet(this.voterIds.map((id) => this.voter(id)))
     this.world.onEvent((event) => {
       const id = Number(event.node.slice('node-'.length))
       this.checker.onEvent(event, id)
@@ -70,9 +94,60 @@ export class RaftCluster {
       host: nameOf(nodeId),
       port: CONTROLLER_PORT,
     }))
-    const node = new RaftNode({ id, sim, voters, config: this.#config, probe: this.checker })
+    const { directoryId, endpoints } = this.voter(id)
+    const isInitialVoter = this.#initialVoters?.isVoter({ id, directoryId }) === true
+    const quorum = {
+      staticVoters: this.hasStaticVoters ? voters : [],
+      initialVoters: isInitialVoter ? this.#initialVoters : null,
+      bootstrapServers: this.hasStaticVoters
+        ? []
+        : this.controllerIds.flatMap((each) => this.voter(each).endpoints),
+      listenerName: LISTENER,
+      endpoints: this.controllerIds.includes(id) ? endpoints : [],
+    }
+    const config = this.#config
+    const node = new RaftNode({ id, sim, directoryId, quorum, config, probe: this.checker })
     this.#nodes.set(id, node)
     return node
+  }
+
+  /** A node as it is now: with its current disk and port. */
+  voter(id: number): Voter {
+    const directory = Buffer.alloc(16, 7 + (this.#wipes.get(id) ?? 0))
+    directory.writeUInt32BE(id, 12)
+    const endpoint = {
+      name: LISTENER,
+      host: nameOf(id),
+      port: this.ports.get(id) ?? CONTROLLER_PORT,
+    }
+    return {
+      id,
+      directoryId: uuidFromBytes(directory),
+      endpoints: [endpoint],
+      kraftVersions: SUPPORTED_KRAFT_VERSIONS,
+    }
+  }
+
+  /** Gives a node an empty disk, which has a new directory id. The node is down afterwards. */
+  wipe(id: number): void {
+    this.crash(id)
+    this.world.node(nameOf(id)).wipe()
+    this.#wipes.set(id, (this.#wipes.get(id) ?? 0) + 1)
+    this.checker.onWipe(id)
+  }
+
+  /** Sends AddRaftVoter or RemoveRaftVoter to a node. The list gets the response. */
+  requestChange(node: RaftNode, change: 'add' | 'remove', voter: Voter): VoterChangeResult[] {
+    const responses: VoterChangeResult[] = []
+    const respond = ({ errorCode = 0, errorMessage = null }: Partial<VoterChangeResult>): void => {
+      responses.push({ errorCode, errorMessage })
+    }
+    const key = { clusterId: CLUSTER_ID, voterId: voter.id, voterDirectoryId: voter.directoryId }
+    const details = { timeoutMs: 0, listeners: [...voter.endpoints], ackWhenCommitted: true }
+
+    if (change === 'add') node.raft.handleAddVoter({ ...key, ...details }, respond)
+    else node.raft.handleRemoveVoter(key, respond)
+    return responses
   }
 
   isUp(id: number): boolean {

@@ -6,6 +6,8 @@ export interface NemesisOptions {
   readonly durationMs: number
   /** Whether crashes may lose unsynced bytes and store changes. */
   readonly losesUnsynced: boolean
+  /** Called between two appends. */
+  readonly onTurn?: (random: SimRandom) => void
 }
 
 /**
@@ -21,6 +23,7 @@ export function harass(cluster: RaftCluster, options: NemesisOptions): void {
     const turns = 1 + random.below(12)
     for (let turn = 0; turn < turns; turn += 1) {
       if (random.chance(800)) cluster.propose(random.chance(50) ? 5000 : 0)
+      options.onTurn?.(random)
       cluster.world.runFor(random.below(40))
     }
     misbehave(cluster, random, options.losesUnsynced)

@@ -7,24 +7,28 @@ import {
   type RaftConfig,
   type RaftListener,
 } from '../../../broker/controller/quorum/raft.ts'
-import type { Voter } from '../../../broker/controller/quorum/voter-set.ts'
+import type { QuorumSettings } from '../../../broker/controller/quorum/raft-options.ts'
 import { QuorumTransport } from '../../../broker/server/raft-transport.ts'
 import { WireError } from '../../../src/base/errors.ts'
-import { uuidFromBytes } from '../../../src/base/uuid.ts'
 import type { Connection, ConnectionHandler } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { SimNode } from '../../../src/sim/sim-node.ts'
 import { FrameDecoder } from '../../../src/wire/frame.ts'
 import { fetchApi } from '../../../src/wire/messages/01-fetch.ts'
+import { apiVersionsApi } from '../../../src/wire/messages/18-api-versions.ts'
 import { voteApi } from '../../../src/wire/messages/52-vote.ts'
 import { beginQuorumEpochApi } from '../../../src/wire/messages/53-begin-quorum-epoch.ts'
 import { endQuorumEpochApi } from '../../../src/wire/messages/54-end-quorum-epoch.ts'
 import { fetchSnapshotApi } from '../../../src/wire/messages/59-fetch-snapshot.ts'
+import { addRaftVoterApi } from '../../../src/wire/messages/80-add-raft-voter.ts'
+import { removeRaftVoterApi } from '../../../src/wire/messages/81-remove-raft-voter.ts'
+import { updateRaftVoterApi } from '../../../src/wire/messages/82-update-raft-voter.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import { decodeRequestHeader, encodeResponse } from '../../../src/wire/request.ts'
 import { decodeMessage, type Api, type Input } from '../../../src/wire/schema.ts'
 
 export const CONTROLLER_PORT = 9093
+export const LISTENER = 'QUORUM'
 export const CLUSTER_ID = 'raft-cluster-of-test-1'
 
 /** Lets a checker observe the requests and responses between nodes. */
@@ -38,7 +42,8 @@ export interface RaftProbe {
 export interface RaftNodeOptions {
   readonly id: number
   readonly sim: SimNode
-  readonly voters: readonly Voter[]
+  readonly directoryId: string
+  readonly quorum: QuorumSettings
   readonly config: RaftConfig
   readonly probe: RaftProbe
 }
@@ -56,11 +61,13 @@ export class RaftNode {
   #records: readonly MetadataRecord[] = []
   activeEpoch: number | null = null
   fault: Error | null = null
+  /** What the node's ApiVersions response says. */
+  maxKRaftVersion = 1
   readonly #probe: RaftProbe
   readonly #transport: QuorumTransport
 
   constructor(options: RaftNodeOptions) {
-    const { id, sim, voters, config, probe } = options
+    const { id, sim, directoryId, quorum, config, probe } = options
     this.id = id
     this.ports = sim.ports
     this.#probe = probe
@@ -71,11 +78,9 @@ export class RaftNode {
       network,
       clock,
       clientId: `raft-${id}`,
-      voters: new Map(voters.map(({ nodeId, host, port }) => [nodeId, { host, port }])),
     })
     this.raft = new Raft({
-      ...{ nodeId: id, clusterId: CLUSTER_ID, directoryId: directoryOf(id), voters, config },
-      listenerName: 'QUORUM',
+      ...{ nodeId: id, clusterId: CLUSTER_ID, directoryId, quorum, config },
       ...{ clock, random: random.fork('raft'), store, events, log, snapshots },
       transport: {
         send: (to, api, version, body, timeoutMs, done) => {
@@ -85,8 +90,7 @@ export class RaftNode {
       },
       listener: this.#listener(),
     })
-    const own = voters.find((voter) => voter.nodeId === id)
-    const address = { host: own?.host ?? sim.name, port: own?.port ?? CONTROLLER_PORT }
+    const address = { host: sim.name, port: quorum.endpoints[0]?.port ?? CONTROLLER_PORT }
     network.listen(
       address,
       (connection) => this.#accept(connection),
@@ -171,7 +175,7 @@ export class RaftNode {
     switch (decodeRequestHeader(frame).apiKey) {
       case fetchApi.key:
         return this.#serve(fetchApi, frame, write, (version, request, respond) =>
-          raft.handleFetch(version, request, respond),
+          raft.handleFetch(version, LISTENER, request, respond),
         )
       case voteApi.key:
         return this.#serve(voteApi, frame, write, (_version, request, respond) =>
@@ -188,6 +192,26 @@ export class RaftNode {
       case fetchSnapshotApi.key:
         return this.#serve(fetchSnapshotApi, frame, write, (version, request, respond) =>
           raft.handleFetchSnapshot(version, request, respond),
+        )
+      case addRaftVoterApi.key:
+        return this.#serve(addRaftVoterApi, frame, write, (_version, request, respond) =>
+          raft.handleAddVoter(request, respond),
+        )
+      case removeRaftVoterApi.key:
+        return this.#serve(removeRaftVoterApi, frame, write, (_version, request, respond) =>
+          raft.handleRemoveVoter(request, respond),
+        )
+      case updateRaftVoterApi.key:
+        return this.#serve(updateRaftVoterApi, frame, write, (_version, request, respond) =>
+          raft.handleUpdateVoter(request, respond),
+        )
+      case apiVersionsApi.key:
+        return this.#serve(apiVersionsApi, frame, write, (_version, _request, respond) =>
+          respond({
+            supportedFeatures: [
+              { name: 'kraft.version', minVersion: 0, maxVersion: this.maxKRaftVersion },
+            ],
+          }),
         )
       default:
         throw new WireError('a request that is no business of raft')
@@ -207,11 +231,4 @@ export class RaftNode {
       write(encodeResponse(api, apiVersion, correlationId, response as Input<NoInfer<Res>>))
     })
   }
-}
-
-/** The directory id of a node's metadata log. */
-function directoryOf(nodeId: number): string {
-  const bytes = Buffer.alloc(16, 7)
-  bytes.writeUInt32BE(nodeId, 12)
-  return uuidFromBytes(bytes)
 }

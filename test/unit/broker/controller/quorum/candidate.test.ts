@@ -8,7 +8,7 @@ const SELF = { id: 1, directoryId: ZERO_UUID }
 const TWO = { id: 2, directoryId: ZERO_UUID }
 
 describe('a candidate', () => {
-  const tally = new VoteTally(new VoterSet([{ nodeId: 1, host: 'h', port: 1 }]))
+  const tally = new VoteTally(VoterSet.fromConfig([{ nodeId: 1, host: 'h', port: 1 }], 'C'))
   const role = new Candidate(6, SELF, 100, tally)
 
   it('has voted for itself and for no other', () => {

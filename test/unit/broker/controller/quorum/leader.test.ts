@@ -11,7 +11,10 @@ function leaderOf(voterCount: number, epochStartOffset = 10): Leader {
   return new Leader({
     epoch: 3,
     self: key(1),
-    voters: new VoterSet(ids.map((nodeId) => ({ nodeId, host: 'h', port: nodeId }))),
+    voters: VoterSet.fromConfig(
+      ids.map((nodeId) => ({ nodeId, host: 'h', port: nodeId })),
+      'C',
+    ),
     granting: [1],
     epochStartOffset,
     nowMs: 0,
@@ -98,14 +101,14 @@ describe('the check quorum of a leader', () => {
     leader.onFetch(key(2), at(0, 100))
     leader.onFetch(key(2), at(0, 200))
     expect(leader.checkQuorumDeadlineMs).toBe(1500)
-    leader.onVoterContact(4, 300)
+    leader.onVoterContact({ id: 4, directoryId: ZERO_UUID }, 300)
     expect(leader.checkQuorumDeadlineMs).toBe(1800)
   })
 
   it('ignores observers', () => {
     const leader = leaderOf(3)
     leader.onFetch(key(101), at(0, 100))
-    leader.onVoterContact(102, 200)
+    leader.onVoterContact({ id: 102, directoryId: ZERO_UUID }, 200)
     expect(leader.checkQuorumDeadlineMs).toBe(1500)
   })
 })

@@ -8,7 +8,7 @@ const ONE = { id: 1, directoryId: ZERO_UUID }
 const TWO = { id: 2, directoryId: ZERO_UUID }
 
 function prospective(leaderId: number, votedKey: typeof ONE | null): Prospective {
-  const tally = new VoteTally(new VoterSet([{ nodeId: 3, host: 'h', port: 1 }]))
+  const tally = new VoteTally(VoterSet.fromConfig([{ nodeId: 3, host: 'h', port: 1 }], 'C'))
   return new Prospective({ epoch: 5, leaderId, votedKey, electionDeadlineMs: 10, tally })
 }
 

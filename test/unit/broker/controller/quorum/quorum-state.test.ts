@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { electionOf, toStored } from '../../../../../broker/controller/quorum/election-state.ts'
+import { Membership } from '../../../../../broker/controller/quorum/membership.ts'
 import {
   QUORUM_STATE_KEY,
   QuorumState,
 } from '../../../../../broker/controller/quorum/quorum-state.ts'
-import { VoterSet } from '../../../../../broker/controller/quorum/voter-set.ts'
+import { VoterHistory } from '../../../../../broker/controller/quorum/voter-history.ts'
 import { AssertionError } from '../../../../../src/base/assert.ts'
 import { CorruptionError } from '../../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
@@ -29,11 +30,17 @@ function setUp({ nodeId = 1, voters = 3, stored, lastLogEpoch = 0 }: Setup = {})
   const kinds: string[] = []
   world.onEvent((event) => kinds.push(event.kind))
   const responses: (Error | null)[] = []
+  const quorum = {
+    staticVoters: ids.map((id) => ({ nodeId: id, host: 'h', port: id })),
+    initialVoters: null,
+    bootstrapServers: [],
+    listenerName: 'C',
+    endpoints: [],
+  }
+  const log = { voterHistory: new VoterHistory(), committedEnd: 0, endOffset: 0 }
   const state = new QuorumState(
     {
-      nodeId,
-      directoryId: ZERO_UUID,
-      voters: new VoterSet(ids.map((id) => ({ nodeId: id, host: 'h', port: id }))),
+      membership: new Membership({ nodeId, directoryId: ZERO_UUID, quorum }, log),
       config: FAST_CONFIG,
       ...{ clock, random, store, events },
       onStored: (error) => responses.push(error),
@@ -67,7 +74,7 @@ describe('the quorum state after a start', () => {
     const other = setUp({ nodeId: 2 }).state.role
     expect(other.kind === 'unattached' && other.electionDeadlineMs).toBeGreaterThanOrEqual(200)
     const observer = setUp({ nodeId: 9 }).state.role
-    expect(observer).toMatchObject({ kind: 'unattached', electionDeadlineMs: Infinity })
+    expect(observer).toMatchObject({ kind: 'unattached', epoch: 0 })
   })
 
   it('is resigned when it led, so that it does not lead the same epoch twice', () => {
@@ -224,10 +231,9 @@ describe('the quorum state forbids attempts', () => {
     expect(() => state.becomeFollower(5, 3)).toThrow(AssertionError)
   })
 
-  it('to follow itself or a node that is not a voter', () => {
+  it('to follow itself', () => {
     const { state } = setUp()
     expect(() => state.becomeFollower(5, 1)).toThrow(AssertionError)
-    expect(() => state.becomeFollower(5, 9)).toThrow(AssertionError)
   })
 
   it('to lead without a majority, or before its own vote is durable', () => {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { committedBatches } from '../../../../../broker/controller/quorum/committed-batch.ts'
-import { leaderChangeBatch } from '../../../../../broker/controller/quorum/leader-change.ts'
+import { leaderChangeRecord } from '../../../../../broker/controller/quorum/control-records.ts'
 import { openMetadataLog } from '../../../../../broker/controller/quorum/metadata-log.ts'
 import { RaftLog } from '../../../../../broker/controller/quorum/raft-log.ts'
 import type { SnapshotId } from '../../../../../broker/controller/quorum/snapshot-files.ts'
@@ -199,8 +199,8 @@ describe('committed batches', () => {
   it('carry offsets, epoch and decoded records; control batches none', () => {
     const world = new SimWorld({ seed: 1 })
     const { raftLog } = open(world, 'a')
-    const change = { epoch: 2, leaderId: 1, voters: [1, 2], granting: [1], timestampMs: 77 }
-    raftLog.appendAsLeader(leaderChangeBatch(change), 2)
+    const records = [leaderChangeRecord(1, [1, 2], [1])]
+    raftLog.appendAsLeader(writeBatch({ records, timestampMs: 77, isControl: true }), 2)
     raftLog.appendAsLeader(batchOf('a', 'b'), 2)
     const batches = committedBatches(raftLog.read(0, 3, 10_000))
     expect(batches[0]).toMatchObject({

@@ -104,6 +104,12 @@ function vote(cluster: RaftCluster, node: RaftNode, fields: VoteFields, version 
 }
 
 describe('a Vote request', () => {
+  it('is granted to a candidate that the log does not have as a voter yet', () => {
+    const { cluster, follower } = quorum()
+    const result = vote(cluster, follower, { replicaId: 9 }).topics[0]!.partitions[0]
+    expect(result).toMatchObject({ errorCode: ErrorCode.NONE, voteGranted: true })
+  })
+
   it.each([
     ['another cluster', { clusterId: 'another' }, ErrorCode.INCONSISTENT_CLUSTER_ID],
     ['another topic', { topicName: 'orders' }, ErrorCode.INVALID_REQUEST],
@@ -123,7 +129,6 @@ describe('a Vote request', () => {
     ['a negative offset', { lastOffset: -1 }, ErrorCode.INVALID_REQUEST],
     ['a negative log epoch', { lastOffsetEpoch: -1 }, ErrorCode.INVALID_REQUEST],
     ['a negative id', { replicaId: -1 }, ErrorCode.INVALID_REQUEST],
-    ['a node that is no voter', { replicaId: 9 }, ErrorCode.INCONSISTENT_VOTER_SET],
     ['the receiving node itself', { replicaId: 2 }, ErrorCode.INCONSISTENT_VOTER_SET],
   ])('with %s is rejected and changes nothing', (_what, fields, errorCode) => {
     const { cluster, follower } = quorum()
@@ -335,7 +340,7 @@ function fetch(
     fetchApi,
     version,
     body,
-    (request, respond) => node.raft.handleFetch(version, request, respond),
+    (request, respond) => node.raft.handleFetch(version, 'QUORUM', request, respond),
   )
 }
 
@@ -429,7 +434,7 @@ describe('a Fetch request', () => {
       ],
     }
     const send = (): void =>
-      leader.raft.handleFetch(18, travel(fetchApi.request, 18, body), (result) => {
+      leader.raft.handleFetch(18, 'QUORUM', travel(fetchApi.request, 18, body), (result) => {
         errors.push(result.responses?.[0]?.partitions?.[0]?.errorCode)
       })
     send()

@@ -6,7 +6,10 @@ import { AssertionError } from '../../../../../src/base/assert.ts'
 
 function votersOf(count: number): VoterSet {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
-  return new VoterSet(ids.map((nodeId) => ({ nodeId, host: `node-${nodeId}`, port: 9093 })))
+  return VoterSet.fromConfig(
+    ids.map((nodeId) => ({ nodeId, host: `node-${nodeId}`, port: 9093 })),
+    'C',
+  )
 }
 
 describe('a vote tally', () => {
@@ -53,16 +56,17 @@ describe('a vote tally', () => {
 describe('a voter set', () => {
   it('lists its ids in order, whatever order they were given in', () => {
     const ids = [3, 1, 2]
-    const set = new VoterSet(ids.map((nodeId) => ({ nodeId, host: 'h', port: nodeId })))
+    const set = VoterSet.fromConfig(
+      ids.map((nodeId) => ({ nodeId, host: 'h', port: nodeId })),
+      'C',
+    )
     expect(set.ids).toEqual([1, 2, 3])
-    expect(set.lowestId).toBe(1)
     expect(set.othersThan(2)).toEqual([1, 3])
     expect(set.get(4)).toBeNull()
   })
 
-  it('is not empty and has no voter twice', () => {
-    expect(() => new VoterSet([])).toThrow(AssertionError)
+  it('has no voter twice', () => {
     const voter = { nodeId: 1, host: 'h', port: 1 }
-    expect(() => new VoterSet([voter, voter])).toThrow(AssertionError)
+    expect(() => VoterSet.fromConfig([voter, voter], 'C')).toThrow(AssertionError)
   })
 })
