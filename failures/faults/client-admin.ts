@@ -1,4 +1,5 @@
-// The `admin` capability of a cluster that our admin client can reach.
+// The `admin` and `voters` capabilities of a cluster that our admin client can reach.
+import { KRAFT_VERSION } from '../../src/base/feature-levels.ts'
 import type { Admin } from '../../src/client/index.ts'
 import type { KafkaError } from '../../src/client/kafka-error.ts'
 import type { AdminRequest, Capabilities, FaultPartition, TopicSpec } from './cluster.ts'
@@ -14,6 +15,25 @@ export function clientAdmin(admin: Client): Capabilities['admin'] {
     findTopic: (name) => fromPromise(findTopic(admin, name)),
     listPartitions: () => fromPromise(listPartitions(admin)),
   }
+}
+
+export function clientVoters(admin: Client): Capabilities['voters'] {
+  return {
+    describe: () => fromPromise(admin.quorum.describe()),
+    makeDynamic: () => fromPromise(makeDynamic(admin)),
+    add: (id, directoryId, endpoints) =>
+      fromPromise(admin.quorum.addVoter(id, directoryId, endpoints)),
+    remove: (id, directoryId) => fromPromise(admin.quorum.removeVoter(id, directoryId)),
+  }
+}
+
+async function makeDynamic(admin: Client): Promise<boolean> {
+  const { features } = await admin.features.describe()
+  const [, highest = 0] = features.find(({ name }) => name === KRAFT_VERSION)?.supported ?? []
+  if (highest === 0) return false
+
+  await admin.features.update([{ name: KRAFT_VERSION, level: 1 }], 'upgrade')
+  return true
 }
 
 export async function listPartitions(

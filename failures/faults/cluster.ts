@@ -1,4 +1,5 @@
 // The interface that every fault is written against. Nodes and clients are identified by name.
+import type { QuorumDescription, QuorumEndpoint } from '../../src/client/index.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { PartitionMetadata, TargetNode } from './resolve-target.ts'
 import type { MaybeSteps, Steps } from './steps.ts'
@@ -136,6 +137,13 @@ export interface Capabilities {
     /** Removes a broker that `add` has started, and that has no replicas. */
     remove(broker: string): Steps
   }
+  readonly voters: {
+    describe(): Steps<QuorumDescription>
+    /** Raises kraft.version to 1. Returns false if the cluster's release lacks that level. */
+    makeDynamic(): Steps<boolean>
+    add(id: number, directoryId: string, endpoints: readonly QuorumEndpoint[]): Steps
+    remove(id: number, directoryId: string): Steps
+  }
   readonly releases: {
     readonly newest: string
     of(node: string): string
@@ -179,6 +187,7 @@ export const CAPABILITIES: Readonly<Record<Capability, string>> = {
   admin: 'send admin requests',
   addresses: 'move brokers behind a stable bootstrap address',
   scaling: 'add and remove brokers',
+  voters: 'add and remove voters',
   releases: 'restart nodes with another release',
   certificates: 'issue new TLS certificates',
   passwords: 'change SCRAM passwords',

@@ -1,6 +1,7 @@
 // Planned work on a cluster. Each fault waits for a healthy cluster before it takes a node down.
 import { present } from '../../src/base/assert.ts'
 import { nonEmptyString, oneOf } from '../../src/base/value-schema.ts'
+import type { QuorumDescription, QuorumReplica } from '../../src/client/index.ts'
 import type { ClusterNode, ClusterWith, FaultCluster } from './cluster.ts'
 import { APPLIED, defineFault, optional, type FaultObserver } from './definition.ts'
 import { takeDownTogether } from './process-faults.ts'
@@ -103,22 +104,36 @@ export const replaceBroker = defineFault({
   instruct: (target) => `Replace ${target} with an empty disk`,
   *apply(cluster, run) {
     const node = nodeNamed(cluster, run.target)
-    const partitions = yield* cluster.admin.listPartitions()
-    const only = partitions.find(({ replicas }) => replicas.every((id) => id === node.nodeId))
-    if (only !== undefined) {
-      return { missed: `${titleOf(node)} has the only replica of ${only.topic}-${only.partition}` }
-    }
+    const missed = yield* findReplacementObstacle(cluster, node)
+    if (missed !== null) return { missed }
 
-    const voters = cluster.nodes.filter(({ isController }) => isController)
-    if (node.isController && voters.length < 3) {
-      return { missed: `the other controllers are no majority without ${titleOf(node)}` }
-    }
+    yield* replaceDisk(cluster, run, node)
+    return APPLIED
+  },
+})
 
-    yield* restart(cluster, run, [node], function* ({ name }) {
-      cluster.wiping.wipe(name)
-      yield* cluster.processes.start(name)
-      yield* run.report(`Node ${node.nodeId} starts with an empty disk`)
-    })
+export const replaceController = defineFault({
+  effect:
+    'Gives a controller an empty disk, removes its old voter and adds the new one. The quorum stays dynamic.',
+  needs: ['processes', 'shutdown', 'wiping', 'admin', 'voters'],
+  targets: 'one-node',
+  harm: 'loses-tail',
+  verb: 'is being replaced as a voter',
+  instruct: (target) => `Replace the controller ${target} with an empty disk`,
+  *apply(cluster, run) {
+    const node = nodeNamed(cluster, run.target)
+    const { voters } = cluster
+    if (!node.isController) return { missed: `${titleOf(node)} is not a controller` }
+
+    const missed = yield* findReplacementObstacle(cluster, node)
+    if (missed !== null) return { missed }
+
+    yield* awaitHealth(cluster)
+    if (!(yield* voters.makeDynamic())) return { missed: 'voter changes require Kafka 3.9' }
+
+    const before = yield* voters.describe()
+    yield* replaceDisk(cluster, run, node, () => replaceVoter(cluster, node.nodeId, before))
+    yield* run.report(`Controller ${node.nodeId} is a voter again, with a new directory ID`)
     return APPLIED
   },
 })
@@ -303,6 +318,66 @@ export const uncleanElection = defineFault({
     return APPLIED
   },
 })
+
+function* findReplacementObstacle(
+  cluster: ClusterWith<'admin'>,
+  node: ClusterNode,
+): Steps<string | null> {
+  const partitions = yield* cluster.admin.listPartitions()
+  const only = partitions.find(({ replicas }) => replicas.every((id) => id === node.nodeId))
+  if (only !== undefined) {
+    return `${titleOf(node)} has the only replica of ${only.topic}-${only.partition}`
+  }
+
+  const voters = cluster.nodes.filter(({ isController }) => isController)
+  const isNeeded = node.isController && voters.length < 3
+  return isNeeded ? `the other controllers are no majority without ${titleOf(node)}` : null
+}
+
+function replaceDisk(
+  cluster: Restartable & ClusterWith<'wiping'>,
+  run: FaultObserver,
+  node: ClusterNode,
+  afterStart?: () => Steps,
+): Steps {
+  return restart(cluster, run, [node], function* ({ name }) {
+    cluster.wiping.wipe(name)
+    yield* cluster.processes.start(name)
+    yield* run.report(`Node ${node.nodeId} starts with an empty disk`)
+    if (afterStart !== undefined) yield* afterStart()
+  })
+}
+
+/** Each step follows from the quorum's state, because the controller may also join by itself. */
+function replaceVoter(
+  cluster: ClusterWith<'voters'>,
+  id: number,
+  before: QuorumDescription,
+): Steps {
+  const { voters } = cluster
+  const former = present(
+    before.voters.find((each) => each.id === id),
+    `voter ${id}`,
+  )
+  const isNew = (each: QuorumReplica): boolean =>
+    each.id === id && each.directoryId !== former.directoryId
+
+  return until(cluster, `controller ${id} to be a voter again`, function* () {
+    const quorum = yield* voters.describe()
+    if (quorum.voters.some(isNew)) return true
+
+    // The observers also include the disks that earlier replacements have removed.
+    const [observer] = quorum.observers.filter(isNew).sort((a, b) => b.lastFetchMs - a.lastFetchMs)
+    if (observer === undefined || observer.logEndOffset < quorum.highWatermark) return false
+
+    if (quorum.voters.some((each) => each.id === id)) {
+      yield* attempt(voters.remove(id, former.directoryId))
+    } else {
+      yield* attempt(voters.add(id, observer.directoryId, before.endpoints.get(id) ?? []))
+    }
+    return false
+  })
+}
 
 /** Stops these nodes together, starts them with `start`, and lets the clients work again. */
 function* restart(

@@ -61,6 +61,7 @@ const MAINTENANCE = {
   'new-address': maintenance.newAddress,
   'recreate-topic': topic.recreateTopic,
   'unclean-election': maintenance.uncleanElection,
+  'replace-controller': maintenance.replaceController,
 }
 
 /** The faults of a cluster, by the kind that schedules and traces store. */

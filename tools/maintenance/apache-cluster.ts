@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { ApacheKafka } from '../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { HOST, serverProperties } from '../../fixture/launch/process/properties.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
-import { clientAdmin, listPartitions } from '../../failures/faults/client-admin.ts'
+import { clientAdmin, clientVoters, listPartitions } from '../../failures/faults/client-admin.ts'
 import type { ClusterWith } from '../../failures/faults/cluster.ts'
 import { resolveTarget } from '../../failures/faults/resolve-target.ts'
 import { fromPromise, resultOf, type Steps } from '../../failures/faults/steps.ts'
@@ -16,7 +16,15 @@ import { newClusterId, NodeRandom } from '../../src/real/node-random.ts'
 import { removeTree } from '../../src/real/remove-files.ts'
 import { RelayedConnection, TcpRelay } from '../../src/real/tcp-relay.ts'
 
-const CAPABILITIES = ['processes', 'shutdown', 'wiping', 'admin', 'addresses', 'scaling'] as const
+const CAPABILITIES = [
+  'processes',
+  'shutdown',
+  'wiping',
+  'admin',
+  'addresses',
+  'scaling',
+  'voters',
+] as const
 const VOTERS = 3
 const PROPERTIES = {
   // As in the fixture. Some stalls need a metadata refresh after the broker has been fenced.
@@ -99,6 +107,7 @@ export class ApacheCluster {
       after: (delayMs, _label, fn) => void setTimeout(fn, delayMs),
 
       admin: clientAdmin(this.admin),
+      voters: clientVoters(this.admin),
       processes: {
         kill: (name) => fromPromise(this.#end(name, 'kill')),
         start: (name) => fromPromise(this.#start(name)),

@@ -48,4 +48,5 @@ export const KINDS = {
   'new-address': {"class":"maintenance","schedules":[],"effect":"Restarts the brokers at other addresses. The bootstrap address stays."},
   'recreate-topic': {"class":"maintenance","schedules":[],"effect":"Deletes a topic and creates it again. Its records and committed offsets are destroyed."},
   'unclean-election': {"class":"maintenance","schedules":[],"effect":"Elects a replica outside the ISR for each partition of a topic. The last records are destroyed."},
+  'replace-controller': {"class":"maintenance","schedules":[],"effect":"Gives a controller an empty disk, removes its old voter and adds the new one. The quorum stays dynamic."},
 } as const
