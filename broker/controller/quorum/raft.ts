@@ -17,7 +17,6 @@ import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import type { RequestOf, ResponseOf } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import { CommitFeed } from './commit-feed.ts'
-import { NO_NODE } from './election-state.ts'
 import { Elections } from './elections.ts'
 import { EpochAnnouncer } from './epoch-announcer.ts'
 import { FetchServer } from './fetch-server.ts'
@@ -31,9 +30,9 @@ import { describeQuorum } from './quorum-description.ts'
 import { QuorumState, type Role, type RoleKind } from './quorum-state.ts'
 import type { RaftContext } from './raft-context.ts'
 import { RaftLog } from './raft-log.ts'
+import { RaftNotifier } from './raft-notifier.ts'
 import type { RaftOptions } from './raft-options.ts'
 import { VoterChanges } from './voter-changes.ts'
-import type { VoterSet } from './voter-set.ts'
 
 export type { CommittedBatch } from './committed-batch.ts'
 export type { RaftConfig } from './raft-options.ts'
@@ -67,6 +66,7 @@ export class Raft {
   readonly #fetcher: QuorumFetcher
   readonly #fetchServer: FetchServer
   readonly #feed: CommitFeed
+  readonly #notifier: RaftNotifier
   readonly #outbox = new Outbox()
   readonly #deferred: (() => void)[] = []
   /** Created by the first request, so that its code is not loaded at startup. */
@@ -78,10 +78,6 @@ export class Raft {
   #timer: Timer | null = null
   #timerAtMs = Infinity
   #stopping: Stopping | null = null
-  #activatedEpoch: LeaderEpoch | null = null
-  #notifiedLeaderId: BrokerId = NO_NODE
-  #notifiedEpoch: LeaderEpoch = 0
-  #notifiedVoters: VoterSet
 
   /** Reads the stored quorum state and may throw `CorruptionError`. Call `start` to run. */
   constructor(options: RaftOptions) {
@@ -95,7 +91,6 @@ export class Raft {
     const { log: partitionLog, snapshots } = options
     const log = new RaftLog({ log: partitionLog, snapshots, clock, events, onFlushed: onWritten })
     const membership = new Membership(options, log)
-    this.#notifiedVoters = membership.voters
     const state = new QuorumState(
       { membership, config, clock, random, store, events, onStored: onWritten },
       log.lastEpoch,
@@ -123,6 +118,7 @@ export class Raft {
     this.#fetcher = new QuorumFetcher(this.#context)
     this.#fetchServer = new FetchServer(this.#context)
     this.#feed = new CommitFeed(log, options, () => this.#runStep(() => {}))
+    this.#notifier = new RaftNotifier(this.#context, options.listener, this.#feed)
   }
 
   /** -1 when unknown. */
@@ -431,7 +427,6 @@ export class Raft {
       if (!isFault(error)) throw error
       this.#fail(error)
     }
-    this.#reportVoters()
     while (this.#notifyListener()) continue
     this.#outbox.release(this.#context.state.durableVersion)
   }
@@ -494,39 +489,8 @@ export class Raft {
     return this.#stopping?.deadlineMs ?? Infinity
   }
 
-  #reportVoters(): void {
-    const { membership, events } = this.#context
-    const { voters, kraftVersion } = membership
-    if (voters === this.#notifiedVoters) return
-
-    this.#notifiedVoters = voters
-    events.emit('quorum.voters-changed', { voters: voters.ids, kraftVersion })
-  }
-
-  /** Reports one pending change to the listener. Returns true if there was one. */
   #notifyListener(): boolean {
-    const { state } = this.#context
-    const { listener } = this.#options
-    const { role } = state
-    const isActive = role.kind === 'leader' && role.epoch === this.#activatedEpoch
-    if (this.#activatedEpoch !== null && !isActive) {
-      this.#activatedEpoch = null
-      listener.onResigned()
-      return true
-    }
-    if (this.#notifiedLeaderId !== state.leaderId || this.#notifiedEpoch !== state.epoch) {
-      this.#notifiedLeaderId = state.leaderId
-      this.#notifiedEpoch = state.epoch
-      listener.onLeaderChange(state.leaderId, state.epoch)
-      return true
-    }
-    if (this.#phase !== 'running') return false
-    if (this.#feed.deliver()) return true
-    const isReady = role.kind === 'leader' && role.highWatermark > role.epochStartOffset
-    if (!isReady || isActive || this.#feed.isPaused) return false
-    this.#activatedEpoch = role.epoch
-    listener.onActivated(role.epoch)
-    return true
+    return this.#notifier.notify(this.#phase === 'running')
   }
 
   /** After a write completes, the leader's own durable log counts towards the majority. */

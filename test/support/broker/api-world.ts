@@ -41,7 +41,6 @@ export class ApiWorld {
       brokerConfigs: this.brokerConfigs,
       brokerLoggers: new BrokerLoggers(),
       image: () => this.image,
-      voters: [{ nodeId: 1, host: 'c1', port: 9093 }],
       raft: { leaderId: 1 },
       replicas: { whenLogsMatchMetadata: (_topics: unknown, done: () => void) => done() },
       groups: { partitionFor: () => 0 },

@@ -7,6 +7,7 @@ import { initProducerIdHandler } from '../../../../broker/api/22-init-producer-i
 import { describeClusterHandler } from '../../../../broker/api/60-describe-cluster.ts'
 import { ErrorCode, errorMessage } from '../../../../src/wire/error-codes.ts'
 import { ApiWorld, CLUSTER } from '../../../support/broker/api-world.ts'
+import { RaftCluster } from '../../../support/broker/raft-cluster.ts'
 import { SUPPORTED_FEATURES } from '../../../../broker/metadata/features.ts'
 
 const SOFTWARE = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: '4.3.1' }
@@ -137,14 +138,16 @@ describe('DescribeCluster', () => {
   })
 
   it('describes the voters on the controller listener', () => {
-    const response = world().sendRequest(
+    const quorum = new RaftCluster({ seed: 1, voters: 1 })
+    quorum.startAll()
+    const response = new ApiWorld({ services: { raft: quorum.runUntilLeader().raft } }).sendRequest(
       describeClusterHandler,
       1,
       { endpointType: 2 },
       'controller',
     )
     expect(response).toMatchObject({ errorCode: 0, endpointType: 2, controllerId: 1 })
-    expect(response.brokers).toMatchObject([{ brokerId: 1, host: 'c1', port: 9093 }])
+    expect(response.brokers).toMatchObject([{ brokerId: 1, host: 'node-1', port: 9093 }])
   })
 
   it.each([
