@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import {
@@ -47,13 +48,25 @@ const PROPERTIES: Properties = {
   'group.consumer.session.timeout.ms': '10000',
 }
 
+export interface QuorumLayout {
+  readonly controllers: readonly number[]
+  /** Whether nodes have controller.quorum.bootstrap.servers instead of the voters. */
+  readonly isDynamic: boolean
+}
+
+interface StartOptions {
+  /** The flags of `storage format`. By default, a controller of a dynamic quorum is no voter. */
+  readonly format?: readonly string[]
+  readonly properties?: Properties
+}
+
 interface RunningNode {
   readonly implementation: Implementation
   readonly process: LaunchedProcess
 }
 
 /**
- * One controller and three brokers as processes. Any node can run either implementation, with the
+ * Controllers and three brokers as processes. Any node can run either implementation, with the
  * same properties, port and data directory.
  */
 export class MixedCluster {
@@ -62,11 +75,17 @@ export class MixedCluster {
   readonly admin: Admin
   readonly #distributions: Readonly<Record<Implementation, Distribution>>
   readonly #ports: ReadonlyMap<number, number>
+  readonly #layout: QuorumLayout
   readonly #directory = temporaryDirectory()
   readonly #clusterId = newClusterId()
   readonly #running = new Map<number, RunningNode>()
 
-  private constructor(kafka: ApacheKafka, ports: ReadonlyMap<number, number>) {
+  private constructor(
+    kafka: ApacheKafka,
+    ports: ReadonlyMap<number, number>,
+    layout: QuorumLayout,
+  ) {
+    this.#layout = layout
     this.#distributions = { Kafkette: kafketteDistribution(), 'Apache Kafka': kafka }
     this.#ports = ports
     this.bootstrap = BROKER_IDS.map((id) => ({ host: HOST, port: this.#portOf(id) }))
@@ -85,10 +104,13 @@ export class MixedCluster {
   }
 
   /** Reserves the ports, and starts no node. */
-  static async create(kafka: ApacheKafka): Promise<MixedCluster> {
+  static async create(
+    kafka: ApacheKafka,
+    layout: QuorumLayout = { controllers: [CONTROLLER_ID], isDynamic: false },
+  ): Promise<MixedCluster> {
     const ports = new Map<number, number>()
-    for (const id of [CONTROLLER_ID, ...BROKER_IDS]) ports.set(id, await findFreePort(HOST))
-    return new MixedCluster(kafka, ports)
+    for (const id of [...layout.controllers, ...BROKER_IDS]) ports.set(id, await findFreePort(HOST))
+    return new MixedCluster(kafka, ports, layout)
   }
 
   get runningBrokers(): readonly number[] {
@@ -103,20 +125,39 @@ export class MixedCluster {
     return join(this.#directory, `node-${id}`)
   }
 
+  directoryIdOf(id: number): string {
+    const meta = readFileSync(join(this.logDirOf(id), 'meta.properties'), 'utf8')
+    return present(/^directory\.id=(.*)$/m.exec(meta)?.[1], `the directory ID of node ${id}`)
+  }
+
+  endpointOf(id: number) {
+    return { name: 'CONTROLLER', host: HOST, port: this.#portOf(id) }
+  }
+
+  wipe(id: number): void {
+    removeDirectory(this.logDirOf(id))
+  }
+
   /** Formats the data directory if it is new. A broker is unfenced when this resolves. */
-  async start(id: number, implementation: Implementation): Promise<void> {
+  async start(
+    id: number,
+    implementation: Implementation,
+    options: StartOptions = {},
+  ): Promise<void> {
+    const isController = this.#layout.controllers.includes(id)
+    const joins = isController && this.#layout.isDynamic
     const server = new KafkaServer({
       distribution: this.#distributions[implementation],
       clusterId: this.#clusterId,
       id,
       port: this.#portOf(id),
       logDir: this.logDirOf(id),
-      properties: this.#propertiesOf(id),
+      properties: { ...this.#propertiesOf(id), ...options.properties },
     })
-    await server.format()
+    await server.format(options.format ?? (joins ? ['--no-initial-controllers'] : []))
     this.#running.set(id, { implementation, process: server.launch() })
 
-    if (id === CONTROLLER_ID) return
+    if (isController) return
     const isUnfenced = async () => (await server.liveBrokerIds()).includes(id)
     await this.until(`broker ${id} to start as ${implementation}`, isUnfenced)
   }
@@ -173,13 +214,20 @@ export class MixedCluster {
 
   #propertiesOf(id: number): Properties {
     const port = this.#portOf(id)
-    const voters = [{ id: CONTROLLER_ID, port: this.#portOf(CONTROLLER_ID) }]
-    const broker = serverProperties(
+    const { controllers, isDynamic } = this.#layout
+    const voters = controllers.map((each) => ({ id: each, port: this.#portOf(each) }))
+    const configured = serverProperties(
       { id, port, controllerPort: null, logDirs: [this.logDirOf(id)] },
       { brokers: BROKER_IDS.length, voters, properties: PROPERTIES },
     )
 
-    if (id !== CONTROLLER_ID) return broker
+    const { 'controller.quorum.voters': _, ...others } = configured
+    const servers = voters.map((voter) => `${HOST}:${voter.port}`).join()
+    const broker = isDynamic
+      ? { ...others, 'controller.quorum.bootstrap.servers': servers }
+      : configured
+
+    if (!controllers.includes(id)) return broker
     return { ...broker, 'process.roles': 'controller', listeners: `CONTROLLER://${HOST}:${port}` }
   }
 }
