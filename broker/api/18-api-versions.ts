@@ -31,7 +31,8 @@ export const apiVersionsHandler: HandlerOf<typeof apiVersionsApi> = {
   listeners: ['broker', 'controller'],
   authorization: UNRESTRICTED,
   handle(context, request, respond) {
-    if (context.apiVersion >= 3 && !hasSoftwareNames(request)) {
+    const isHalfAddressed = (request.clusterId === null) !== (request.nodeId === ANY_NODE)
+    if (isHalfAddressed || (context.apiVersion >= 3 && !hasSoftwareNames(request))) {
       respond({ errorCode: ErrorCode.INVALID_REQUEST })
       return
     }
@@ -43,12 +44,13 @@ export const apiVersionsHandler: HandlerOf<typeof apiVersionsApi> = {
   },
 }
 
+/** As in Kafka, only a broker listener checks this. */
 function isIntendedNode(
-  { services }: RequestContext,
+  { services, listener }: RequestContext,
   { clusterId, nodeId }: ApiVersionsRequest,
 ): boolean {
-  const isSameCluster = clusterId === null || clusterId === services.clusterId
-  return isSameCluster && (nodeId === ANY_NODE || nodeId === services.nodeId)
+  if (clusterId === null || listener === 'controller') return true
+  return clusterId === services.clusterId && nodeId === services.nodeId
 }
 
 function hasSoftwareNames(request: ApiVersionsRequest): boolean {

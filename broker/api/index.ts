@@ -88,6 +88,7 @@ import { streamsGroupDescribeHandler } from './89-streams-group-describe.ts'
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
+import { unregisterControllerHandler } from './94-unregister-controller.ts'
 import { withAuthorization } from './authorization/rules.ts'
 import type { ApiRoute } from './request-context.ts'
 
@@ -182,4 +183,5 @@ export const API_ROUTES: readonly ApiRoute[] = [
   { apiKey: 90, minVersion: 0, maxVersion: 1, listeners: ['broker'], load: () => withAuthorization(describeShareGroupOffsetsHandler) },
   { apiKey: 91, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(alterShareGroupOffsetsHandler) },
   { apiKey: 92, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(deleteShareGroupOffsetsHandler) },
+  { apiKey: 94, minVersion: 0, maxVersion: 0, listeners: ['broker', 'controller'], load: () => withAuthorization(unregisterControllerHandler) },
 ]

@@ -8,6 +8,7 @@ import {
   WILDCARD_PRINCIPAL,
   type AclBinding,
 } from '../../src/base/acl.ts'
+import { isInCidr } from '../../src/base/cidr.ts'
 import { javaHostAddress } from '../../src/base/ip-address.ts'
 import type { PatternAcls } from '../metadata/acls-image.ts'
 
@@ -22,11 +23,24 @@ export function findDecidingAcl(
   patterns: readonly PatternAcls[],
   requester: Requester,
   operation: number,
+  hasCidr: boolean,
 ): AclBinding | null {
   let deciding: AclBinding | null = null
   for (const byPrincipal of patterns) {
-    deciding = strongest(deciding, byPrincipal.get(requester.principal), requester, operation)
-    deciding = strongest(deciding, byPrincipal.get(WILDCARD_PRINCIPAL), requester, operation)
+    deciding = strongest(
+      deciding,
+      byPrincipal.get(requester.principal),
+      requester,
+      operation,
+      hasCidr,
+    )
+    deciding = strongest(
+      deciding,
+      byPrincipal.get(WILDCARD_PRINCIPAL),
+      requester,
+      operation,
+      hasCidr,
+    )
   }
   return deciding
 }
@@ -36,11 +50,12 @@ function strongest(
   acls: readonly AclBinding[] | undefined,
   requester: Requester,
   operation: number,
+  hasCidr: boolean,
 ): AclBinding | null {
   if (acls === undefined || earlier?.permissionType === AclPermissionType.DENY) return earlier
   let deciding = earlier
   for (const acl of acls) {
-    if (!isFromHost(acl, requester)) continue
+    if (!isFromHost(acl, requester, hasCidr)) continue
     if (acl.permissionType !== AclPermissionType.DENY) {
       if (impliesOperation(acl.operation, operation)) deciding ??= acl
     } else if (namesOperation(acl, operation)) return acl
@@ -56,11 +71,12 @@ export function allowsSomeResource(
   acls: readonly AclBinding[],
   requester: Requester,
   operation: number,
+  hasCidr: boolean,
 ): boolean {
   const own = acls.filter(
     (acl) =>
       (acl.principal === requester.principal || acl.principal === WILDCARD_PRINCIPAL) &&
-      isFromHost(acl, requester) &&
+      isFromHost(acl, requester, hasCidr) &&
       namesOperation(acl, operation),
   )
   const denies = own.filter(({ permissionType }) => permissionType === AclPermissionType.DENY)
@@ -84,6 +100,7 @@ function namesOperation(acl: AclBinding, operation: number): boolean {
   return acl.operation === operation || acl.operation === AclOperation.ALL
 }
 
-function isFromHost({ host }: AclBinding, { client }: Requester): boolean {
+function isFromHost({ host }: AclBinding, { client }: Requester, hasCidr: boolean): boolean {
+  if (hasCidr && host.includes('/')) return isInCidr(client.host, host)
   return host === ACL_WILDCARD || host === javaHostAddress(client.host)
 }

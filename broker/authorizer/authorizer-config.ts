@@ -1,6 +1,7 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { isPrincipal } from '../../src/base/principal.ts'
+import { releaseOf } from '../release/release.ts'
 
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
@@ -9,6 +10,8 @@ export interface AuthorizerConfig {
   readonly superUsers: ReadonlySet<string>
   /** allow.everyone.if.no.acl.found */
   readonly allowsWithoutAcls: boolean
+  /** Whether the host of an ACL may be a range of addresses. */
+  readonly hasCidrAcls: boolean
 }
 
 /** Returns null if no authorizer is configured. Throws `ConfigError` for an invalid setting. */
@@ -33,5 +36,6 @@ export function authorizerConfigFrom(config: Config): AuthorizerConfig | null {
   }
   // As in Kafka, any value other than "true" denies.
   const allows = originals['allow.everyone.if.no.acl.found']?.trim().toLowerCase() === 'true'
-  return { superUsers: new Set(superUsers), allowsWithoutAcls: allows }
+  const { hasCidrAcls } = releaseOf(config).rules
+  return { superUsers: new Set(superUsers), allowsWithoutAcls: allows, hasCidrAcls }
 }

@@ -111,7 +111,10 @@ export class Authorizer {
     if (this.allows(requester, 'WRITE', 'TOPIC', UNLISTED_TOPIC)) return true
     const acls = [...this.#options.acls().all()]
     const ofTopics = acls.filter(({ resourceType }) => resourceType === AclResourceType.TOPIC)
-    return this.#isLoaded && allowsSomeResource(ofTopics, requester, AclOperation.WRITE)
+    return (
+      this.#isLoaded &&
+      allowsSomeResource(ofTopics, requester, AclOperation.WRITE, this.#options.hasCidrAcls)
+    )
   }
 
   #findDenial(
@@ -126,7 +129,7 @@ export class Authorizer {
     if (!this.#isLoaded) return 'not-loaded'
     const patterns = options.acls().covering(AclResourceType[type], name)
     if (patterns.length === 0) return options.allowsWithoutAcls ? null : 'no-acls'
-    const acl = findDecidingAcl(patterns, requester, AclOperation[operation])
+    const acl = findDecidingAcl(patterns, requester, AclOperation[operation], options.hasCidrAcls)
     if (acl === null) return 'no-allow'
     return acl.permissionType === AclPermissionType.ALLOW ? null : acl
   }

@@ -13,6 +13,7 @@ import { describeTopic } from './config-description.ts'
 import { validateTieredTopic } from './tiered-storage.ts'
 import type { ConfigProblem, ConfigRules } from '../controller/control-context.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
+import { releaseOf } from '../release/release.ts'
 
 type Values = ReadonlyMap<string, string>
 
@@ -132,20 +133,38 @@ function validateTopic(config: Config, values: Values): ConfigProblem | null {
 /** Enforces the broker's bounds, such as `group.consumer.min.session.timeout.ms`. */
 function validateGroup(config: Config, values: Values): ConfigProblem | null {
   for (const [name, value] of values) {
-    const low = boundName(name, 'min')
-    if (low !== null && Number(value) < config.long(low)) {
-      return invalidConfig(`${name} must be greater than or equal to ${low}`)
-    }
-    const high = boundName(name, 'max')
-    if (high !== null && Number(value) > config.long(high)) {
-      return invalidConfig(`${name} must be less than or equal to ${high}`)
-    }
+    const violation = findBoundViolation(config, name, Number(value))
+    if (violation !== null) return invalidConfig(`${name} must be ${violation}`)
   }
-  const [session, heartbeat] = ['streams.session.timeout.ms', 'streams.heartbeat.interval.ms']
+
   const effective = (name: string): number =>
     Number(values.get(name) ?? config.int(`group.${name}`))
-  if (effective(session) > effective(heartbeat)) return null
-  return invalidConfig(`${session} must be greater than ${heartbeat}`)
+  for (const kind of ['consumer', 'share', 'streams']) {
+    const session = `${kind}.session.timeout.ms`
+    const heartbeat = `${kind}.heartbeat.interval.ms`
+    if (
+      (values.has(session) || values.has(heartbeat)) &&
+      effective(session) <= effective(heartbeat)
+    ) {
+      return invalidConfig(`${session} must be greater than ${heartbeat}`)
+    }
+  }
+  return null
+}
+
+/** The end of Kafka's message for a value that is out of bounds, or null. */
+function findBoundViolation(config: Config, name: string, value: number): string | null {
+  const low = boundName(name, 'min')
+  const high = boundName(name, 'max')
+  const min = low === null ? -Infinity : config.long(low)
+  const max = high === null ? Infinity : config.long(high)
+  if (!(value < min || value > max)) return null
+
+  if (!releaseOf(config).rules.reportsGroupConfigBounds) {
+    return value < min ? `greater than or equal to ${low}` : `less than or equal to ${high}`
+  }
+  if (low !== null && high !== null) return `in the range ${min} to ${max} inclusive.`
+  return value < min ? `greater than or equal to ${min}` : `less than or equal to ${max}`
 }
 
 /** The broker config that bounds a group config, or null. */

@@ -10,6 +10,8 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   'retention.ms': 'log.retention.ms',
   'local.retention.ms': 'log.local.retention.ms',
   'local.retention.bytes': 'log.local.retention.bytes',
+  'remote.copy.lag.ms': 'log.remote.copy.lag.ms',
+  'remote.copy.lag.bytes': 'log.remote.copy.lag.bytes',
   'max.message.bytes': 'message.max.bytes',
   'max.decompressed.message.bytes': 'max.decompressed.message.bytes',
   'index.interval.bytes': 'log.index.interval.bytes',

@@ -10,6 +10,7 @@ import {
   type AclBinding,
   type AclFilter,
 } from '../../src/base/acl.ts'
+import { parseCidr } from '../../src/base/cidr.ts'
 import { isPrincipal } from '../../src/base/principal.ts'
 import { randomUuid, type Uuid } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -25,16 +26,19 @@ import {
   type ApiError,
   type ControllerResult,
 } from './controller-result.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
+import { releaseOf } from '../release/release.ts'
 
 /** Handles CreateAcls. An ACL that already exists succeeds without a new record. */
 export function createAcls(
-  { image, random }: ControlContext,
+  context: ControlContext,
   acls: readonly AclBinding[],
 ): ControllerResult<CreateAclsResponse> {
+  const { image, random } = context
   const existing = new Set([...image.acls.all()].map(aclKey))
   const records: MetadataRecord[] = []
   const results = acls.map((acl) => {
-    const problem = validateAcl(acl)
+    const problem = validateAcl(acl) ?? validateHost(context, acl.host)
     if (problem !== null) return problem
     if (existing.has(aclKey(acl))) return {}
     existing.add(aclKey(acl))
@@ -108,4 +112,19 @@ function validateAcl(acl: AclBinding): ApiError | null {
   return invalid(
     `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`,
   )
+}
+
+function validateHost({ config, image }: ControlContext, host: string): ApiError | null {
+  if (!releaseOf(config).rules.hasCidrAcls) return null
+  if (host === '')
+    return apiError(ErrorCode.INVALID_REQUEST, 'Host pattern cannot be null or empty')
+  if (!host.includes('/')) return null
+
+  if (!hasMetadataLevel(image, MetadataLevel.CIDR_ACLS)) {
+    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
+    return apiError(ErrorCode.UNSUPPORTED_VERSION, message)
+  }
+  const range = parseCidr(host)
+  if (typeof range !== 'string') return null
+  return apiError(ErrorCode.INVALID_REQUEST, `Invalid CIDR notation '${host}': ${range}`)
 }

@@ -25,6 +25,7 @@ import {
 import { DeferredResponses } from './deferred-responses.ts'
 import { PeriodicTask } from './periodic-task.ts'
 import { fenceRecords } from './replica-changes.ts'
+import { atMetadataLevel } from '../metadata/metadata-level.ts'
 
 /** Appends one atomic batch and returns its last offset. See `Raft.append` for the errors. */
 export type AppendRecords = (epoch: LeaderEpoch, records: readonly MetadataRecord[]) => Offset
@@ -180,7 +181,9 @@ export class ActiveController {
   #write(records: readonly MetadataRecord[]): Written {
     const events: PendingEvent[] = []
     for (let start = 0; start < records.length; start += MAX_RECORDS_PER_BATCH) {
-      const batch = records.slice(start, start + MAX_RECORDS_PER_BATCH)
+      const batch = records
+        .slice(start, start + MAX_RECORDS_PER_BATCH)
+        .map((record) => atMetadataLevel(this.context.image, record))
       const { error, lastOffset } = this.#append(batch)
       if (error !== ErrorCode.NONE) return { error, events }
       const baseOffset = lastOffset - batch.length + 1

@@ -15,10 +15,14 @@ import {
 } from '../metadata/partition-state.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { elrMinIsr } from './eligible-replicas.ts'
 import type { ControllerResult, PendingEvent } from './controller-result.ts'
 import { partitionChange } from './partition-election.ts'
-import { acceptableLeaders, activeBrokers, partitionChangeRecord } from './replica-changes.ts'
+import {
+  acceptableLeaders,
+  activeBrokers,
+  electionRules,
+  partitionChangeRecord,
+} from './replica-changes.ts'
 
 /** First version in which ISR members carry their broker epoch (KIP-903). */
 const MEMBERS_WITH_EPOCHS_SINCE = 3
@@ -93,7 +97,7 @@ function alterOne(
     partition,
     election: isUncleanElectionEnabled(context, topic.name) ? 'unclean' : 'online',
     isAcceptableLeader: acceptableLeaders(context, partition),
-    minIsr: elrMinIsr(context, partition),
+    ...electionRules(context, partition),
     targetIsr: members.map(({ brokerId }) => brokerId),
     targetLeaderRecoveryState: request.leaderRecoveryState,
   })

@@ -18,6 +18,7 @@ import {
   unfenceRecords,
   cordoningRecords,
 } from './replica-changes.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 
 /**
  * A broker starts `fenced` and becomes `unfenced` once it has replayed its own registration. It is
@@ -43,7 +44,12 @@ export function heartbeat(
   }
   const broker = present(context.image.brokers.get(brokerId), 'the broker of this epoch')
   const phase = phaseOf(broker)
-  const offline = offlineDirectoryRecords(context, broker, request.offlineLogDirs)
+  const offline = hasMetadataLevel(context.image, MetadataLevel.DIRECTORY_ASSIGNMENT)
+    ? offlineDirectoryRecords(context, broker, request.offlineLogDirs)
+    : []
+  const cordoning = hasMetadataLevel(context.image, MetadataLevel.CORDONED_DIRECTORIES)
+    ? cordoningRecords(broker, request.cordonedLogDirs)
+    : []
   // The state change must see the effects of an offline directory, so it waits one heartbeat.
   const next = offline.length > 0 ? phase : nextPhase(context, sessions, broker, request)
   if (next === 'left') sessions.end(brokerId)
@@ -51,7 +57,7 @@ export function heartbeat(
   return {
     records: [
       ...(phase === next ? offline : transitionRecords(next, context, broker)),
-      ...cordoningRecords(broker, request.cordonedLogDirs),
+      ...cordoning,
     ],
     response: {
       errorCode: ErrorCode.NONE,

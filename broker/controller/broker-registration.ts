@@ -18,9 +18,7 @@ import type { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
 import { apiError, type ApiError, type ControllerResult } from './controller-result.ts'
 import { replacementRecords, unregisterRecords } from './replica-changes.ts'
-
-/** The record version that Kafka 4.3 writes. */
-const REGISTER_BROKER_VERSION = 4
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 
 /**
  * Handles BrokerRegistration. A new incarnation starts fenced, and its broker epoch is the offset
@@ -91,21 +89,17 @@ function registrationRecord(
   epoch: Offset,
   same: BrokerRegistration | null,
 ): MetadataRecord {
-  return metadataRecord(
-    'RegisterBrokerRecord',
-    {
-      brokerId: request.brokerId,
-      incarnationId: request.incarnationId,
-      brokerEpoch: epoch,
-      endPoints: request.listeners,
-      features: request.features,
-      rack: request.rack,
-      fenced: same?.isFenced ?? true,
-      inControlledShutdown: same?.isInControlledShutdown ?? false,
-      logDirs: request.logDirs,
-    },
-    REGISTER_BROKER_VERSION,
-  )
+  return metadataRecord('RegisterBrokerRecord', {
+    brokerId: request.brokerId,
+    incarnationId: request.incarnationId,
+    brokerEpoch: epoch,
+    endPoints: request.listeners,
+    features: request.features,
+    rack: request.rack,
+    fenced: same?.isFenced ?? true,
+    inControlledShutdown: same?.isInControlledShutdown ?? false,
+    logDirs: request.logDirs,
+  })
 }
 
 function validateRegistration(
@@ -139,6 +133,8 @@ function validateDirectories(
   context: ControlContext,
   request: BrokerRegistrationRequest,
 ): ApiError | null {
+  if (!hasMetadataLevel(context.image, MetadataLevel.DIRECTORY_ASSIGNMENT)) return null
+
   const { logDirs } = request
   const invalid = (message: string): ApiError => apiError(ErrorCode.INVALID_REGISTRATION, message)
   if (logDirs.length === 0) return invalid('No directories specified in request')

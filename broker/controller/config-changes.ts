@@ -23,6 +23,9 @@ import {
   type ControllerResult,
 } from './controller-result.ts'
 import { validateTopicName } from '../metadata/topic-name.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
+
+const CORDONED_DIRS = 'cordoned.log.dirs'
 
 const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const
 const BROKER_ID = /^[0-9]{1,10}$/
@@ -127,6 +130,15 @@ function recordsFor(
   names: readonly string[],
   target: ReadonlyMap<string, string>,
 ): readonly MetadataRecord[] | ApiError {
+  const setsCordoned =
+    resourceType === ResourceType.BROKER &&
+    names.includes(CORDONED_DIRS) &&
+    target.has(CORDONED_DIRS)
+  if (setsCordoned && !hasMetadataLevel(context.image, MetadataLevel.CORDONED_DIRECTORIES)) {
+    const message = `The ${CORDONED_DIRS} configuration value cannot be set because it requires metadata.version >= 4.3-IV0`
+    return apiError(ErrorCode.INVALID_CONFIG, message)
+  }
+
   const affectsElr = isElrEnabled(context) && [...names].includes(MIN_ISR)
   const forbidden = affectsElr ? validateMinIsr({ resourceType, resourceName }, target) : null
   if (forbidden !== null) return apiError(ErrorCode.INVALID_CONFIG, forbidden)

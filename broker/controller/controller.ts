@@ -19,7 +19,7 @@ import {
   alterConfigsErrorResponse,
 } from './config-changes.ts'
 import type { ControlContext } from './control-context.ts'
-import { registerController } from './controller-registration.ts'
+import { registerController, unregisterController } from './controller-registration.ts'
 import { assignReplicasToDirs } from './directory-assignment.ts'
 import { updateFeatures } from './feature-changes.ts'
 import { electLeaders, electLeadersErrorResponse } from './leader-election.ts'
@@ -355,7 +355,18 @@ export class Controller {
     respond: RespondFromController<ResponseOf<'ControllerRegistration'>>,
   ): void {
     this.#perform(
-      () => registerController(request),
+      ({ context }) => registerController(context, request),
+      (errorCode) => apiError(errorCode),
+      respond,
+    )
+  }
+
+  unregisterController(
+    request: RequestOf<'UnregisterController'>,
+    respond: RespondFromController<ResponseOf<'UnregisterController'>>,
+  ): void {
+    this.#perform(
+      ({ context }) => unregisterController(context, request),
       (errorCode) => apiError(errorCode),
       respond,
     )

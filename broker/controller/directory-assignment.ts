@@ -11,10 +11,10 @@ import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.t
 import type { PartitionState } from '../metadata/partition-state.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { elrMinIsr } from './eligible-replicas.ts'
 import type { ControllerResult } from './controller-result.ts'
 import { partitionChange } from './partition-election.ts'
-import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
+import { acceptableLeaders, electionRules, partitionChangeRecord } from './replica-changes.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 
 interface Assignment {
   readonly partition: PartitionState
@@ -31,6 +31,9 @@ export function assignReplicasToDirs(
   context: ControlContext,
   request: AssignReplicasToDirsRequest,
 ): ControllerResult<AssignReplicasToDirsResponse> {
+  if (!hasMetadataLevel(context.image, MetadataLevel.DIRECTORY_ASSIGNMENT)) {
+    return { records: [], response: { errorCode: ErrorCode.UNSUPPORTED_VERSION } }
+  }
   if (!isCurrentBroker(context, request.brokerId, request.brokerEpoch)) {
     return { records: [], response: { errorCode: ErrorCode.STALE_BROKER_EPOCH } }
   }
@@ -80,7 +83,7 @@ function recordOf(
     partition,
     election: isUncleanElectionEnabled(context, partition.topic) ? 'unclean' : 'online',
     isAcceptableLeader: acceptableLeaders(context, { replicas: partition.replicas, directories }),
-    minIsr: elrMinIsr(context, partition),
+    ...electionRules(context, partition),
     targetIsr: isOnline ? partition.isr : partition.isr.filter((id) => id !== broker.id),
     targetDirectories: directories,
   })

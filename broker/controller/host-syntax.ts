@@ -1,13 +1,14 @@
+import { parseIpv6 } from '../../src/base/cidr.ts'
+
 const LABEL = /^[0-9a-z](?:[0-9a-z-]{0,61}[0-9a-z])?$/i
 const HOST_NAME_LENGTH_MAX = 253
-const IPV6_GROUPS = 8
 
 /**
  * Whether Java's `InetAddress.getByName` could accept `text`. Host names are checked by syntax
  * only, because the controller does not use DNS.
  */
 export function isAddressOrHostName(text: string): boolean {
-  if (text.includes(':')) return isIpv6(text.replace(/^\[(.*)\]$/, '$1'))
+  if (text.includes(':')) return parseIpv6(text) !== null
   const labels = text.split('.')
   const last = labels.at(-1) ?? ''
   if (/^\d+$/.test(last)) return isIpv4(labels)
@@ -23,15 +24,4 @@ function isIpv4(parts: readonly string[]): boolean {
     parts.length <= 4 &&
     parts.every((part, index) => /^\d+$/.test(part) && Number(part) < limitOf(index))
   )
-}
-
-function isIpv6(text: string): boolean {
-  let address = text.replace(/%\w+$/, '')
-  const tailStart = address.lastIndexOf(':') + 1
-  const tail = address.slice(tailStart).split('.')
-  if (tail.length === 4 && isIpv4(tail)) address = `${address.slice(0, tailStart)}0:0`
-  const halves = address.split('::')
-  const groups = halves.flatMap((half) => (half === '' ? [] : half.split(':')))
-  if (halves.length > 2 || !groups.every((group) => /^[0-9a-f]{1,4}$/i.test(group))) return false
-  return halves.length === 2 ? groups.length < IPV6_GROUPS : groups.length === IPV6_GROUPS
 }

@@ -8,7 +8,6 @@ import type {
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { NO_LEADER, type PartitionState } from '../metadata/partition-state.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { elrMinIsr } from './eligible-replicas.ts'
 import {
   apiError,
   BATCH_TOO_LARGE,
@@ -18,7 +17,7 @@ import {
   type ControllerResult,
 } from './controller-result.ts'
 import { partitionChange, type ElectionKind } from './partition-election.ts'
-import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
+import { acceptableLeaders, electionRules, partitionChangeRecord } from './replica-changes.ts'
 
 /** The maximum number of leader changes in one run of a periodic task. */
 export const MAX_ELECTIONS_PER_RUN = 1000
@@ -159,8 +158,8 @@ function electionRecord(
   election: ElectionKind,
 ): MetadataRecord | null {
   const isAcceptableLeader = acceptableLeaders(context, partition)
-  const minIsr = elrMinIsr(context, partition)
-  const change = partitionChange({ partition, election, isAcceptableLeader, minIsr })
+  const rules = electionRules(context, partition)
+  const change = partitionChange({ partition, election, isAcceptableLeader, ...rules })
   return change === null ? null : partitionChangeRecord(change)
 }
 

@@ -23,6 +23,7 @@ import {
   placeOnCluster,
   validateAssignment,
 } from './replica-assignment.ts'
+import { releaseOf } from '../release/release.ts'
 
 type TopicRequest = CreatePartitionsRequest['topics'][number]
 type TopicResult = Input<CreatePartitionsResponse['results'][number]>
@@ -33,6 +34,15 @@ export function createPartitions(
   request: CreatePartitionsRequest,
   quota?: MutationQuota,
 ): ControllerResult<CreatePartitionsResponse> {
+  const { limitsAddedPartitionsFirst } = releaseOf(context.config).rules
+  if (limitsAddedPartitionsFirst && countAdded(context, request) > MAX_RECORDS_PER_BATCH) {
+    const error = apiError(
+      ErrorCode.POLICY_VIOLATION,
+      'Excessively large number of additional partitions per request.',
+    )
+    return { records: [], response: createPartitionsErrorResponse(request, error) }
+  }
+
   const requested = new Map(request.topics.map((topic) => [topic.name, topic]))
   const records: MetadataRecord[] = []
   const results: TopicResult[] = []
@@ -61,6 +71,14 @@ export function createPartitionsErrorResponse(
 ): Input<CreatePartitionsResponse> {
   const names = new Set(request.topics.map((topic) => topic.name))
   return { results: [...names].map((name) => resultFor(name, error)) }
+}
+
+function countAdded({ image }: ControlContext, { topics }: CreatePartitionsRequest): number {
+  let total = 0
+  for (const { name, count } of topics) {
+    total += Math.max(0, count - (image.topicsByName.get(name)?.partitions.size ?? count))
+  }
+  return total
 }
 
 function resultFor(name: string, error: ApiError): TopicResult {

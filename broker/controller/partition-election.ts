@@ -24,6 +24,8 @@ export interface ElectionRequest {
   readonly isAcceptableLeader: (id: BrokerId) => boolean
   /** The ISR size below which departing replicas join the ELR; null if ELR is disabled. */
   readonly minIsr: number | null
+  /** Whether the leader epoch increases when a replica leaves the ISR. */
+  readonly bumpsEpochOnShrink?: boolean
   /** A broker that shut down uncleanly and must be excluded from the ELR. */
   readonly uncleanReplica?: BrokerId | undefined
   /** Defaults to the current ISR. If it is empty and ELR is disabled, the current ISR stays. */
@@ -60,8 +62,8 @@ interface Target {
  * Builds the record that moves a partition to its target ISR with a valid leader, or returns null
  * if nothing changes. The rules follow Kafka's PartitionChangeBuilder.
  *
- * The leader epoch increases only if the record sets a leader, not on an ISR change alone
- * (metadata.version 3.6 and later). Without ELR, the last ISR member is never removed, so a
+ * The leader epoch increases only if the record sets a leader, which an ISR change alone does only
+ * before metadata.version 3.6. Without ELR, the last ISR member is never removed, so a
  * leaderless partition remembers which replica has to return. With ELR, the ISR may become empty,
  * and the leader is then elected from the ELR or, failing that, is the last known leader.
  */
@@ -79,6 +81,12 @@ export function partitionChange(request: ElectionRequest): Input<PartitionChange
   if (!areEqual(elr, partition.elr)) change.eligibleLeaderReplicas = elr
   const mayBeSet = isr.length > 0 || request.minIsr !== null
   if (change.isr === undefined && mayBeSet && !areEqual(isr, partition.isr)) change.isr = isr
+  if (
+    request.bumpsEpochOnShrink === true &&
+    partition.isr.some((id) => change.isr?.includes(id) === false)
+  ) {
+    change.leader ??= partition.leader
+  }
   if (request.minIsr !== null) updateLastKnownLeader(partition, change)
   changeAssignment(request, target, change)
   const { targetDirectories } = request

@@ -12,6 +12,7 @@ import {
   QUOTA_ENTITY_TYPES,
   type QuotaEntity,
 } from '../metadata/client-quotas-image.ts'
+import { releaseOf } from '../release/release.ts'
 import type { ControlContext } from './control-context.ts'
 import { isAddressOrHostName } from './host-syntax.ts'
 import {
@@ -107,7 +108,7 @@ function alterEntity(
   const components = [...entity].map(([entityType, entityName]) => ({ entityType, entityName }))
   const records: MetadataRecord[] = []
   for (const { key, value, remove } of operations) {
-    const invalid = remove ? null : validateValue(keys.get(key), key, value)
+    const invalid = remove ? null : validateValue(context, keys.get(key), key, value)
     if (invalid !== null) return apiError(ErrorCode.INVALID_REQUEST, invalid)
     const isSame = remove ? !current.has(key) : Object.is(current.get(key), value)
     if (isSame) continue
@@ -133,8 +134,15 @@ function validateEntity(entity: QuotaEntity): string | null {
   return `${ip} is not a valid IP or resolvable host.`
 }
 
-function validateValue(type: NumberType | undefined, key: string, value: number): string | null {
+function validateValue(
+  { config }: ControlContext,
+  type: NumberType | undefined,
+  key: string,
+  value: number,
+): string | null {
   if (type === undefined) return `Invalid configuration key ${key}`
+  if (!Number.isFinite(value) && releaseOf(config).rules.requiresFiniteQuotas)
+    return `Quota ${key} must be a finite number`
   if (value <= 0) return `Quota ${key} must be greater than 0`
   if (type === 'double') return null
   if (value > LARGEST[type]) {

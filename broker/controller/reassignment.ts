@@ -13,7 +13,6 @@ import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { LeaderRecoveryState, type PartitionState } from '../metadata/partition-state.ts'
 import type { TopicImage } from '../metadata/topics-image.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { elrMinIsr } from './eligible-replicas.ts'
 import {
   apiError,
   BATCH_TOO_LARGE,
@@ -28,7 +27,12 @@ import {
   type TargetAssignment,
 } from './partition-election.ts'
 import { defaultDirectory, validateAssignment } from './replica-assignment.ts'
-import { acceptableLeaders, activeBrokers, partitionChangeRecord } from './replica-changes.ts'
+import {
+  acceptableLeaders,
+  activeBrokers,
+  electionRules,
+  partitionChangeRecord,
+} from './replica-changes.ts'
 
 type PartitionRequest = AlterPartitionReassignmentsRequest['topics'][number]['partitions'][number]
 type OngoingTopic = Input<ListPartitionReassignmentsResponse['topics'][number]>
@@ -199,8 +203,8 @@ function recordsOf(
   request: Omit<ElectionRequest, 'election' | 'isAcceptableLeader' | 'minIsr'>,
 ): readonly MetadataRecord[] {
   const isAcceptableLeader = acceptableLeaders(context, request.partition)
-  const minIsr = elrMinIsr(context, request.partition)
-  const change = partitionChange({ ...request, election: 'online', isAcceptableLeader, minIsr })
+  const rules = electionRules(context, request.partition)
+  const change = partitionChange({ ...request, election: 'online', isAcceptableLeader, ...rules })
   return change === null ? [] : [partitionChangeRecord(change)]
 }
 

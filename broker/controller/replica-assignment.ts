@@ -1,3 +1,4 @@
+import { present } from '../../src/base/assert.ts'
 import type { BrokerId } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -10,6 +11,7 @@ import type { ControlContext } from './control-context.ts'
 import { apiError, type ApiError } from './controller-result.ts'
 import { activeBrokers } from './replica-changes.ts'
 import { placeReplicas, type Placement } from './replica-placer.ts'
+import { releaseOf } from '../release/release.ts'
 
 /** Places replicas on the registered brokers that are neither shutting down nor cordoned. */
 export function placeOnCluster(
@@ -35,6 +37,12 @@ export function validateAssignment(
   const unknown = replicas.find((id) => !context.image.brokers.has(id))
   if (unknown !== undefined) {
     return invalid(`includes broker ${unknown}, but no such broker is registered.`)
+  }
+  const cordoned = replicas.find((id) =>
+    isCordoned(present(context.image.brokers.get(id), 'a registered broker')),
+  )
+  if (cordoned !== undefined && releaseOf(context.config).rules.rejectsCordonedAssignments) {
+    return invalid(`includes broker ${cordoned}, but all its log directories are cordoned.`)
   }
   const repeated = replicas.find((id, index) => replicas.indexOf(id) !== index)
   if (repeated !== undefined) return invalid(`includes the broker ${repeated} more than once.`)

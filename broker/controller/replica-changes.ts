@@ -14,7 +14,8 @@ import {
 } from '../metadata/partition-state.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
 import { elrMinIsr, isElrEnabled } from './eligible-replicas.ts'
-import { partitionChange } from './partition-election.ts'
+import { partitionChange, type ElectionRequest } from './partition-election.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 
 const FENCED_CHANGE_VERSION = 0
 const SHUTDOWN_CHANGE_VERSION = 1
@@ -39,6 +40,17 @@ export function partitionChangeRecord(change: Input<PartitionChangeRecord>): Met
     lastKnownElr: change.lastKnownElr?.slice() ?? null,
   }
   return { type: 'PartitionChangeRecord', version: PARTITION_RECORD_VERSION, data }
+}
+
+/** The rules of an election that the cluster's feature levels select. */
+export function electionRules(
+  context: ControlContext,
+  partition: PartitionState,
+): Pick<ElectionRequest, 'minIsr' | 'bumpsEpochOnShrink'> {
+  return {
+    minIsr: elrMinIsr(context, partition),
+    bumpsEpochOnShrink: !hasMetadataLevel(context.image, MetadataLevel.SHRINK_WITHOUT_EPOCH),
+  }
 }
 
 /** Removes the broker from every ISR and leadership, then fences it. */
@@ -233,12 +245,11 @@ function changesOf(
       const target = targetIsr(partition)
       if (target === null) continue
       const isAcceptableLeader = withOnlineDirectory(context, partition, isAlive)
-      const minIsr = elrMinIsr(context, partition)
       const change = partitionChange({
         partition,
         election,
         isAcceptableLeader,
-        minIsr,
+        ...electionRules(context, partition),
         targetIsr: target,
         uncleanReplica,
       })

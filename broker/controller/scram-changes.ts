@@ -16,6 +16,7 @@ import type { Input } from '../../src/wire/schema.ts'
 import { releaseOf } from '../release/release.ts'
 import type { ControlContext } from './control-context.ts'
 import { apiError, NO_ERROR, type ApiError, type ControllerResult } from './controller-result.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number]
@@ -53,6 +54,13 @@ function changeUser(
   context: ControlContext,
   entries: readonly (Deletion | Upsertion)[],
 ): readonly MetadataRecord[] | ApiError {
+  if (!hasMetadataLevel(context.image, MetadataLevel.SCRAM)) {
+    return apiError(
+      ErrorCode.UNSUPPORTED_VERSION,
+      'The current metadata.version does not support SCRAM',
+    )
+  }
+
   const { usesKRaft } = releaseOf(context.config).rules
   const byMechanism = new Map<number, MetadataRecord>()
   for (const entry of entries) {

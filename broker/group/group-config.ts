@@ -15,6 +15,9 @@ export interface GroupConfig {
   readonly initialRebalanceDelayMs: number
   /** Whether a member must send SyncGroup within the rebalance timeout. */
   readonly hasSyncDeadline: boolean
+  /** See the release rules of these names. */
+  readonly settlesEmptyGroups: boolean
+  readonly readmitsStaticMembers: boolean
   /** group.max.size: members of one group */
   readonly maxSize: number
   /** group.consumer.max.size: members of one group of the consumer protocol */
@@ -52,6 +55,8 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
   maxSessionTimeoutMs: 1_800_000,
   initialRebalanceDelayMs: 3_000,
   hasSyncDeadline: true,
+  settlesEmptyGroups: true,
+  readmitsStaticMembers: true,
   maxSize: 2_147_483_647,
   consumerMaxSize: 2_147_483_647,
   consumerAssignors: ['uniform', 'range'],
@@ -94,6 +99,8 @@ export function groupConfigFrom(config: Config): GroupConfig {
     maxSessionTimeoutMs: config.int('group.max.session.timeout.ms'),
     initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
     hasSyncDeadline: releaseOf(config).rules.hasSyncDeadline,
+    settlesEmptyGroups: releaseOf(config).rules.settlesEmptyGroups,
+    readmitsStaticMembers: releaseOf(config).rules.readmitsStaticMembers,
     maxSize: config.int('group.max.size'),
     consumerMaxSize: config.int('group.consumer.max.size'),
     consumerAssignors,

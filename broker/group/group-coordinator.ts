@@ -61,8 +61,6 @@ const LEAVE_MEMBERS_VERSION = 3
 const TXN_LOADING_VERSION = 2
 const ABORTABLE_VERSION = 4
 const IMPLICIT_TRANSACTION_VERSION = 5
-/** First DeleteGroups version with error messages. */
-const DELETE_MESSAGE_VERSION = 3
 
 export interface GroupCoordinatorOptions extends CoordinatorPorts {
   readonly config: GroupConfig
@@ -414,23 +412,17 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   deleteGroups(
-    version: number,
     request: RequestOf<'DeleteGroups'>,
     respond: RespondFromGroup<ResponseOf<'DeleteGroups'>>,
   ): void {
     // A group that is listed twice is deleted and reported once.
     const groupsNames = [...new Set(request.groupsNames)]
-    const hasMessage = version >= DELETE_MESSAGE_VERSION
     const put = gather<ErrorCode>(groupsNames.length, (errors) => {
-      const results = groupsNames.map((groupId, index) => {
-        const errorCode = errors[index] ?? ErrorCode.NONE
-        const includesMessage = hasMessage && errorCode !== ErrorCode.NONE
-        return {
-          groupId,
-          errorCode,
-          errorMessage: includesMessage ? errorMessage(errorCode) : null,
-        }
-      })
+      const results = groupsNames.map((groupId, index) => ({
+        groupId,
+        errorCode: errors[index] ?? ErrorCode.NONE,
+        errorMessage: null,
+      }))
       respond({ results })
     })
     for (const [index, groupId] of groupsNames.entries()) {

@@ -11,6 +11,7 @@ import { QUORUM_STATE_KEY } from '../controller/quorum/quorum-state.ts'
 import { advertisedEndpoints, listenerPlan } from '../config/listener-config.ts'
 import type { BrokerRegistration } from '../metadata/cluster-image.ts'
 import { registerBrokerRecord } from '../metadata/image-records.ts'
+import { atMetadataLevel } from '../metadata/metadata-level.ts'
 import { writeCleanShutdownFile, readMeta } from '../storage/node-identity.ts'
 
 const BROKER_EPOCH_KEY = 'resumed-broker-epoch'
@@ -33,6 +34,8 @@ export interface QuorumCopy {
   /** The highest epoch that any node has seen. */
   readonly epoch: number
   readonly brokers: Iterable<BrokerRegistration>
+  /** The stored feature levels. */
+  readonly features: ReadonlyMap<string, number>
 }
 
 /**
@@ -76,7 +79,7 @@ export function takeResumedEpoch(store: Store): number | null {
 /** Appends one batch and returns the running brokers' new epochs. Others register as usual. */
 function appendRegistrations(
   copies: ReadonlyMap<number, NodeCopy>,
-  { brokers }: QuorumCopy,
+  { brokers, features }: QuorumCopy,
   ports: Pick<NodePorts, 'clock' | 'events' | 'disk'>,
 ): ReadonlyMap<number, number> {
   const { log } = openMetadataLog({ ports, isCleanStart: true })
@@ -86,7 +89,10 @@ function appendRegistrations(
     const listeners = advertisedEndpoints(listenerPlan(parseBrokerConfig(copy.properties)))
     const epoch = copy.isRunning ? log.logEndOffset + index : broker.epoch
     if (copy.isRunning) epochs.set(broker.id, epoch)
-    const record = registerBrokerRecord({ ...broker, epoch, listeners })
+    const record = atMetadataLevel(
+      { features },
+      registerBrokerRecord({ ...broker, epoch, listeners }),
+    )
     return { key: null, value: encodeMetadataRecord(record) }
   })
   const nowMs = Math.floor(ports.clock.wallMs())

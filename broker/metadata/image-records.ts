@@ -6,9 +6,8 @@ import type { BrokerRegistration } from './cluster-image.ts'
 import { isInitialMetadataLevel, METADATA_VERSION } from './features.ts'
 import type { MetadataImage } from './image.ts'
 import { recordOfPartition } from './partition-state.ts'
+import { atMetadataLevel, hasMetadataLevel, MetadataLevel } from './metadata-level.ts'
 
-/** The record version that Kafka 4.3 writes. */
-const REGISTER_BROKER_VERSION = 4
 /** The image does not track which broker received the last block of producer ids. */
 const NO_BROKER = { brokerId: -1, brokerEpoch: -1 }
 
@@ -53,30 +52,28 @@ export function recordsOfImage(image: MetadataImage): readonly MetadataRecord[] 
   if (nextProducerId > 0) {
     records.push(metadataRecord('ProducerIdsRecord', { ...NO_BROKER, nextProducerId }))
   }
-  return records
+  return records.map((record) => atMetadataLevel(image, record))
 }
 
 export function registerBrokerRecord(broker: BrokerRegistration): MetadataRecord {
-  return metadataRecord(
-    'RegisterBrokerRecord',
-    {
-      brokerId: broker.id,
-      incarnationId: broker.incarnationId,
-      brokerEpoch: broker.epoch,
-      endPoints: broker.listeners,
-      features: broker.features,
-      rack: broker.rack,
-      fenced: broker.isFenced,
-      inControlledShutdown: broker.isInControlledShutdown,
-      logDirs: broker.logDirs,
-      cordonedLogDirs: broker.cordonedLogDirs,
-    },
-    REGISTER_BROKER_VERSION,
-  )
+  return metadataRecord('RegisterBrokerRecord', {
+    brokerId: broker.id,
+    incarnationId: broker.incarnationId,
+    brokerEpoch: broker.epoch,
+    endPoints: broker.listeners,
+    features: broker.features,
+    rack: broker.rack,
+    fenced: broker.isFenced,
+    inControlledShutdown: broker.isInControlledShutdown,
+    logDirs: broker.logDirs,
+    cordonedLogDirs: broker.cordonedLogDirs,
+  })
 }
 
 function nodeRecords(image: MetadataImage): readonly MetadataRecord[] {
   const brokers = [...image.brokers.values()].map(registerBrokerRecord)
+  if (!hasMetadataLevel(image, MetadataLevel.CONTROLLER_REGISTRATION)) return brokers
+
   const controllers = [...image.controllers.values()].map((controller) =>
     metadataRecord('RegisterControllerRecord', {
       controllerId: controller.id,

@@ -96,7 +96,8 @@ export function changedPartition(
     removingReplicas: change.removingReplicas ?? before.removingReplicas,
     elr: change.eligibleLeaderReplicas ?? before.elr,
     lastKnownElr: change.lastKnownElr ?? before.lastKnownElr,
-    directories: change.directories ?? before.directories,
+    // Before metadata.version 3.7-IV2, new replicas come without directories.
+    directories: change.directories ?? (change.replicas === null ? before.directories : []),
   })
 }
 

@@ -39,6 +39,7 @@ import { transactionConfigFrom } from '../transaction/transaction-config.ts'
 import { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
 import { featureLevel, supportedFeatures } from '../release/release-features.ts'
 import { releaseOf } from '../release/release.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 
 export interface BrokerServerOptions {
   readonly nodeId: number
@@ -194,9 +195,10 @@ export class BrokerServer {
   #createLifecycle(): BrokerLifecycle {
     const { nodeId, clusterId, directories, config, plan, ports, quorum } = this.#options
     const { clock, events, random, store } = ports
+    const incarnationId = randomUuid((count) => random.bytes(count))
     return new BrokerLifecycle({
       brokerId: nodeId,
-      incarnationId: randomUuid((count) => random.bytes(count)),
+      incarnationId,
       resumedEpoch: takeResumedEpoch(store),
       channel: this.channel,
       clock: clock.steady,
@@ -215,6 +217,12 @@ export class BrokerServer {
       metadataOffset: () => quorum.publisher.image.lastOffset,
       cordonedDirectories: () =>
         this.directories.all.flatMap(({ id, isCordoned }) => (isCordoned ? (id ?? []) : [])),
+      isRegistrationOutdated: () => {
+        const own = quorum.publisher.image.brokers.get(nodeId)
+        return (
+          own?.incarnationId === incarnationId && own.logDirs.length === 0 && this.#hasDirectoryIds
+        )
+      },
       onRegistered: () => this.#loadLogsWhenCaughtUp(),
       onUnfenced: () => {
         events.emit('broker.unfenced', { broker: nodeId })
@@ -247,16 +255,27 @@ export class BrokerServer {
       interBrokerListenerName: present(plan.interBrokerName, 'the inter-broker listener'),
       onDirectoryFailure: (directory, error) => this.#onDirectoryFailure(directory, error),
       assignDirectory: ({ topicId, partition }, directoryId) => {
-        this.#assignments.assign(topicId, partition, directoryId)
+        if (this.#hasDirectoryIds) this.#assignments.assign(topicId, partition, directoryId)
       },
     })
   }
 
-  /** Like Kafka, halts if the last log directory or the metadata log directory fails. */
+  get #hasDirectoryIds(): boolean {
+    return hasMetadataLevel(
+      this.#options.quorum.publisher.image,
+      MetadataLevel.DIRECTORY_ASSIGNMENT,
+    )
+  }
+
+  /**
+   * Like Kafka, halts if the last log directory or the metadata log directory fails. It also halts if
+   * the controller cannot know which replicas the directory has.
+   */
   #onDirectoryFailure({ path, id }: LogDirectory, error: Error): void {
     const { config, onFatal } = this.#options
     const isLast = this.directories.online.length === 0
-    if (isLast || path === logPathsOf(config).metadata || id === null) onFatal(error)
+    const isMetadata = path === logPathsOf(config).metadata
+    if (isLast || isMetadata || id === null || !this.#hasDirectoryIds) onFatal(error)
     else this.lifecycle.directoryFailed(id)
   }
 

@@ -5,6 +5,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { controllerRegistrationApi } from '../../src/wire/messages/70-controller-registration.ts'
 import { SECURITY_PROTOCOLS, type ListenerPlan } from '../config/listener-config.ts'
 import { findEndpoint } from '../controller/quorum/voter-set.ts'
+import { hasMetadataLevel, MetadataLevel } from '../metadata/metadata-level.ts'
 import { supportedFeatures } from '../release/release-features.ts'
 import type { Release } from '../release/release.ts'
 import { ControllerChannel } from '../server/controller-channel.ts'
@@ -49,7 +50,9 @@ export class ControllerRegistrar {
 
   #isNeeded(): boolean {
     const { release, plan, quorum } = this.#options
-    if (quorum.raft.kraftVersion > 0 || quorum.publisher.image.controllers.size > 0) return true
+    const { image } = quorum.publisher
+    if (!hasMetadataLevel(image, MetadataLevel.CONTROLLER_REGISTRATION)) return false
+    if (quorum.raft.kraftVersion > 0 || image.controllers.size > 0) return true
 
     return plan.voters.length > 1 && !release.isDefault && !plan.roles.isBroker
   }

@@ -51,6 +51,22 @@ const RULES_SINCE = {
   requiresExactScramNonce: '4.0',
   /** DescribeConfigs lists the configs that a client metrics subscription does not set. */
   describesClientMetricsDefaults: '4.1',
+  /** The host of an ACL may be a range of addresses, and must not be empty (KIP-1276). */
+  hasCidrAcls: '4.4',
+  /** A broker authorizes a change to broker configs before it validates the values. */
+  authorizesBrokerConfigsFirst: '4.4',
+  /** CreatePartitions limits the number of new partitions before it looks at any topic. */
+  limitsAddedPartitionsFirst: '4.4',
+  /** A manual assignment must not name a broker whose log directories are all cordoned. */
+  rejectsCordonedAssignments: '4.4',
+  /** A client quota must be a finite number. */
+  requiresFiniteQuotas: '4.4',
+  /** A group config that is out of bounds gets the bounds in its message, instead of their names. */
+  reportsGroupConfigBounds: '4.4',
+  /** When its last member leaves, a group's assignment epoch follows the group epoch. */
+  settlesEmptyGroups: '4.4',
+  /** A static member may rejoin a consumer group that is full. */
+  readmitsStaticMembers: '4.4',
 } as const satisfies Record<string, ReleaseName>
 
 export type Rules = Readonly<Record<keyof typeof RULES_SINCE, boolean>>

@@ -32,6 +32,8 @@ export interface BrokerLifecycleOptions {
   readonly metadataOffset: () => number
   /** The log directories that must not receive new replicas. */
   readonly cordonedDirectories: () => readonly Uuid[]
+  /** Whether an upgrade of metadata.version has left the registration without log directories. */
+  readonly isRegistrationOutdated: () => boolean
   /** Called when the controller accepts the registration. */
   readonly onRegistered: (brokerEpoch: number) => void
   readonly onUnfenced: () => void
@@ -221,7 +223,8 @@ export class BrokerLifecycle {
   #scheduleHeartbeat(): void {
     const isWaiting = (this.#isReady && !this.#isUnfenced) || this.#wantsShutdown
     this.#after(isWaiting ? RETRY_MS : this.#options.heartbeatIntervalMs, () => {
-      this.#heartbeat()
+      if (this.#options.isRegistrationOutdated()) this.#register()
+      else this.#heartbeat()
     })
   }
 

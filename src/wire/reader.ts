@@ -9,6 +9,9 @@ const TWO_32 = 0x1_0000_0000
 const SAFE_HIGH_MAX = 0x1f_ffff
 const SAFE_HIGH_MIN = -0x20_0000
 const STRING_BYTES_MAX = 0x7fff
+/** Kafka's limits since 4.4, which bound the memory that a small message can claim. */
+const ARRAY_LENGTH_MAX = 1_000_000
+const TAGGED_FIELDS_MAX = 10_000
 
 /**
  * Reads Kafka's primitive types from a range of a buffer. Every method throws `WireError` for
@@ -204,9 +207,15 @@ export class Reader {
     return this.checkCount(this.unsignedVarint() - 1, elementBytesMin)
   }
 
+  tagCount(): number {
+    const count = this.unsignedVarint()
+    if (count <= TAGGED_FIELDS_MAX) return count
+    throw new WireError(`${count} tagged fields exceed the limit of ${TAGGED_FIELDS_MAX}`)
+  }
+
   /** Skips all tagged fields. */
   skipTags(): void {
-    for (let left = this.unsignedVarint(); left > 0; left -= 1) {
+    for (let left = this.tagCount(); left > 0; left -= 1) {
       this.unsignedVarint()
       this.advance(this.unsignedVarint())
     }
@@ -216,6 +225,9 @@ export class Reader {
     if (count < -1) throw new WireError(`invalid array length ${count}`)
     if (count * elementBytesMin > this.end - this.position) {
       throw new WireError(`${count} array elements cannot fit in ${this.end - this.position} bytes`)
+    }
+    if (count > ARRAY_LENGTH_MAX) {
+      throw new WireError(`${count} array elements exceed the limit of ${ARRAY_LENGTH_MAX}`)
     }
     return count
   }

@@ -233,7 +233,7 @@ runtime.checkTagEnd(reader, end, '${field.name}')
 break
 }`,
     )
-    return `for (let left = reader.unsignedVarint(); left > 0; left -= 1) {
+    return `for (let left = reader.tagCount(); left > 0; left -= 1) {
 const tag = reader.unsignedVarint()
 const size = reader.unsignedVarint()
 const end = reader.position + size

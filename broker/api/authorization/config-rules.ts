@@ -43,6 +43,13 @@ const alteration = {
 
 /** Brokers forward these resources. The controller rejects an unknown type for every client. */
 function denyForwarded(context: RequestContext, resource: ConfigResource) {
+  const isBrokerConfig =
+    context.listener === 'broker' && resource.resourceType === ResourceType.BROKER
+  if (isBrokerConfig && context.services.release.rules.authorizesBrokerConfigsFirst) {
+    const denial = denyResource(context, 'ALTER_CONFIGS', resource)
+    return denial === null ? null : { ...denial, errorMessage: null }
+  }
+
   const isChecked = context.listener === 'controller' && KNOWN_TYPES.has(resource.resourceType)
   return isChecked ? denyResource(context, 'ALTER_CONFIGS', resource) : null
 }

@@ -39,6 +39,7 @@ const DETAILED_MESSAGE: ReadonlySet<string> = new Set([
   'ElectLeaders',
   'ListPartitionReassignments',
   'UnregisterBroker',
+  'UnregisterController',
   'UpdateFeatures',
 ])
 

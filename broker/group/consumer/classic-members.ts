@@ -112,7 +112,7 @@ export class ClassicMembers {
     const isNew = request.memberId === ''
     const memberId = isNew ? this.#dependencies.newMemberId() : request.memberId
     if (config.consumerMigrationPolicy === 'disabled') return inconsistent()
-    if (group.members.size >= config.consumerMaxSize && !group.members.has(memberId)) {
+    if (!group.hasRoomFor(memberId, groupInstanceId, config)) {
       return new GroupError(ErrorCode.GROUP_MAX_SIZE_REACHED, '')
     }
     if (protocolType !== CONSUMER || !group.supportsClassic(protocols)) return inconsistent()

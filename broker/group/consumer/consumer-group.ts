@@ -8,6 +8,7 @@ import {
   ModernGroup,
   PARTITION_TARGETS,
 } from '../modern/modern-group.ts'
+import type { GroupConfig } from '../group-config.ts'
 import {
   regexOf,
   type ConsumerMember,
@@ -56,6 +57,11 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   staticMember(instanceId: string | null): ConsumerMember | undefined {
     const memberId = instanceId === null ? undefined : this.#staticMembers.get(instanceId)
     return memberId === undefined ? undefined : this.members.get(memberId)
+  }
+
+  hasRoomFor(memberId: string, instanceId: string | null, config: GroupConfig): boolean {
+    if (this.members.size < config.consumerMaxSize || this.members.has(memberId)) return true
+    return config.readmitsStaticMembers && this.staticMember(instanceId) !== undefined
   }
 
   /** The members with `member` added, replacing any that has its member ID or instance ID. */

@@ -128,8 +128,9 @@ export class ConsumerGroups implements GroupKind {
     const isJoining = memberEpoch === JOIN_EPOCH
     const group = this.#groupFor(groupId, isJoining, records)
     if (group instanceof GroupError) return group
-    const sizeError = this.#validateSize(group, request.memberId)
-    if (sizeError !== null) return sizeError
+    const { config } = this.#context
+    if (!group.hasRoomFor(request.memberId, instanceId, config))
+      return groupIsFull('consumer', config.consumerMaxSize)
     const memberId = request.memberId === '' ? this.#newMemberId() : request.memberId
     const sender = { memberId, instanceId, epoch: memberEpoch, owned, isJoining }
     const before = senderOf(group, sender, records)
@@ -227,12 +228,6 @@ export class ConsumerGroups implements GroupKind {
       ...this.withStateEvent(groupId, this.#remover.remove(group, [member])),
       onAppendFailed: () => this.#timers.retryExpiry(groupId, memberId, deadline),
     }
-  }
-
-  #validateSize(group: ConsumerGroup, memberId: string): GroupError | null {
-    const { consumerMaxSize } = this.#context.config
-    if (group.members.size < consumerMaxSize || group.members.has(memberId)) return null
-    return groupIsFull('consumer', consumerMaxSize)
   }
 
   /** Only v0 clients need a generated ID. The format is Kafka's. */

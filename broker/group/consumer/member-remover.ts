@@ -6,7 +6,12 @@ import type { Rebalance } from '../rebalance.ts'
 import { groupMetadataRecord } from '../records.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
-import { consumerGroupTombstones, groupEpochRecord, memberTombstones } from './consumer-records.ts'
+import {
+  consumerGroupTombstones,
+  groupEpochRecord,
+  memberTombstones,
+  targetRecord,
+} from './consumer-records.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import { downgradedValue, mayDowngrade, protocolsOf, type DowngradedMember } from './migration.ts'
 import type { RegexResolver } from './regex-resolver.ts'
@@ -44,11 +49,15 @@ export class MemberRemover {
       return this.downgrade(group, kept, ids, 'its last consumer left', leaving)
     }
     const hash = this.#context.hashes.groupHash(group.topicsWithout(leaving))
+    const epoch = group.groupEpoch + 1
+    // Without a timestamp, the assignment interval does not delay the next member.
+    const isSettled = staying.length === 0 && this.#context.config.settlesEmptyGroups
     return {
       records: [
         ...[...leaving].flatMap((memberId) => memberTombstones(groupId, memberId)),
         ...this.#regexes.tombstonesFor(group, leaving),
-        groupEpochRecord(groupId, group.groupEpoch + 1, hash),
+        groupEpochRecord(groupId, epoch, hash),
+        ...(isSettled ? [targetRecord(groupId, epoch, 0)] : []),
       ],
       onAppended: () => {
         for (const memberId of leaving) this.#timers.cancelAll(groupId, memberId)

@@ -27,8 +27,8 @@ import { resetFromLeader } from './follower-reset.ts'
 import { truncationFor, truncateReplica } from './follower-truncation.ts'
 import { RequestedPartitions, type PartitionFetchState } from './requested-partitions.ts'
 
-/** Has topic IDs, the replica epoch and diverging epochs. Kafka supports it since 3.9. */
-const FETCH_VERSION = 17
+/** The first Fetch version with the follower's broker epoch (KIP-903). */
+const REPLICA_STATE_VERSION = 15
 /** A fetch in flight for this long counts as a long poll, which a new partition may interrupt. */
 const LONG_POLL_AFTER_MS = 10
 /** A timer can fire early by a rounding error, so the next delay must not be zero. */
@@ -38,6 +38,7 @@ const UNKNOWN_OFFSET = -1
 export interface FollowerFetcherOptions {
   readonly brokerId: BrokerId
   readonly brokerEpoch: () => number
+  readonly fetchVersion: () => number
   readonly leaderId: BrokerId
   /** The leader's inter-broker address; null if unknown. */
   readonly leaderAddress: () => Address | null
@@ -214,10 +215,11 @@ export class FollowerFetcher {
     this.#inFlight = requested
     this.#sentAtMs = this.#options.clock.monoMs()
     const { requestTimeoutMs } = this.#options.settings
+    const version = this.#options.fetchVersion()
     connection.request(
       fetchApi,
-      FETCH_VERSION,
-      this.#request(session),
+      version,
+      this.#request(version, session),
       requestTimeoutMs,
       (error, response) => {
         if (this.#inFlight !== requested || this.#isClosed) return
@@ -460,13 +462,12 @@ export class FollowerFetcher {
     connection?.close()
   }
 
-  #request(session: SessionFields): Input<FetchRequest> {
-    const { settings } = this.#options
+  #request(version: number, session: SessionFields): Input<FetchRequest> {
+    const { settings, brokerId: replicaId, brokerEpoch } = this.#options
     return {
-      replicaState: {
-        replicaId: this.#options.brokerId,
-        replicaEpoch: this.#options.brokerEpoch(),
-      },
+      ...(version >= REPLICA_STATE_VERSION
+        ? { replicaState: { replicaId, replicaEpoch: brokerEpoch() } }
+        : { replicaId }),
       maxWaitMs: settings.waitMaxMs,
       minBytes: settings.minBytes,
       maxBytes: settings.responseMaxBytes,

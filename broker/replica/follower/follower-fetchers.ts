@@ -9,10 +9,11 @@ import {
   type FollowerFetcherOptions,
 } from './follower-fetcher.ts'
 import type { Partition } from '../partition.ts'
+import { followerFetchVersion } from '../../metadata/metadata-level.ts'
 
 export interface FollowerFetchersOptions extends Omit<
   FollowerFetcherOptions,
-  'leaderId' | 'leaderAddress'
+  'leaderId' | 'leaderAddress' | 'fetchVersion'
 > {
   readonly image: () => MetadataImage
   readonly interBrokerListenerName: string
@@ -81,6 +82,7 @@ export class FollowerFetchers {
     const fetcher = new FollowerFetcher({
       ...this.#options,
       leaderId,
+      fetchVersion: () => followerFetchVersion(this.#options.image()),
       leaderAddress: () => this.#addressOf(leaderId),
     })
     this.#byLeader.set(leaderId, fetcher)

@@ -1,6 +1,7 @@
 import type { BrokerId } from '../../base/ids.ts'
 import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
 import { unregisterBrokerApi } from '../../wire/messages/64-unregister-broker.ts'
+import { unregisterControllerApi } from '../../wire/messages/94-unregister-controller.ts'
 import { AdminOperations, EndpointType } from './admin-channel.ts'
 import { firstError, isUnsupportedVersion } from '../kafka-error.ts'
 import { metadataCall } from '../network/metadata-call.ts'
@@ -59,6 +60,17 @@ export class AdminCluster extends AdminOperations {
       to: 'controller',
       api: unregisterBrokerApi,
       body: () => ({ brokerId: broker }),
+      check: (response) => firstError([response]),
+    })
+  }
+
+  /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
+  async unregisterController(controller: BrokerId): Promise<void> {
+    await this.channel.request({
+      what: `unregister controller ${controller}`,
+      to: 'controller',
+      api: unregisterControllerApi,
+      body: () => ({ controllerId: controller }),
       check: (response) => firstError([response]),
     })
   }

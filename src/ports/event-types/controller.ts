@@ -8,6 +8,8 @@ export interface ControllerEvents {
   'controller.resigned': { controller: number }
   /** A controller registered (KIP-919). */
   'controller.controller-registered': { controller: number; incarnation: string }
+  /** A controller's registration was removed. */
+  'controller.controller-unregistered': { controller: number }
   /** A broker registered and received the broker epoch `epoch`. */
   'controller.broker-registered': Broker & { incarnation: string }
   /** The controller rejected a broker's registration. */

@@ -182,7 +182,7 @@ describe('dedicated brokers and controllers', () => {
     const keys = versions.response!.apiKeys.map(({ apiKey }) => apiKey)
     expect(keys).toEqual([
       1, 17, 18, 19, 20, 29, 30, 31, 32, 33, 36, 37, 43, 44, 45, 46, 49, 50, 51, 52, 53, 54, 55, 56,
-      57, 58, 59, 60, 62, 63, 64, 67, 70, 73, 80, 81, 82,
+      57, 58, 59, 60, 62, 63, 64, 67, 70, 73, 80, 81, 82, 94,
     ])
     expect(versions.response!.supportedFeatures.map(({ name }) => name)).toEqual([
       'metadata.version',

@@ -269,7 +269,10 @@ describe('kafkette server', () => {
       'Invalid value 0 for configuration num.partitions: Value must be at least 1',
     ],
     ['node.id=x', 'Invalid value x for configuration node.id: Not a number of type INT'],
-    ['broker.id=7', 'You must set `node.id` to the same value as `broker.id`.'],
+    [
+      'broker.id=7',
+      '`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, please use `node.id` instead.',
+    ],
     [
       'controller.quorum.voters=2@h:1',
       "If process.roles contains the 'controller' role, the node id 1 must be included in the set of voters " +

@@ -46,7 +46,9 @@ describe('ApiVersions', () => {
     [{ clusterId: CLUSTER, nodeId: 1 }, ErrorCode.NONE],
     [{ clusterId: null, nodeId: -1 }, ErrorCode.NONE],
     [{ clusterId: CLUSTER, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED],
-    [{ clusterId: 'another', nodeId: -1 }, ErrorCode.REBOOTSTRAP_REQUIRED],
+    [{ clusterId: 'another', nodeId: 1 }, ErrorCode.REBOOTSTRAP_REQUIRED],
+    [{ clusterId: CLUSTER, nodeId: -1 }, ErrorCode.INVALID_REQUEST],
+    [{ clusterId: null, nodeId: 1 }, ErrorCode.INVALID_REQUEST],
   ])('v5 with %j returns %i (KIP-1242)', (meant, code) => {
     expect(
       new ApiWorld().sendRequest(apiVersionsHandler, 5, { ...SOFTWARE, ...meant }).errorCode,

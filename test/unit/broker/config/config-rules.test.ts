@@ -1,4 +1,4 @@
-// Validation of topic, group and client metrics configs. The messages match Apache Kafka 4.3.1.
+// Validation of topic, group and client metrics configs. The messages match Apache Kafka 4.4.0.
 import { describe, expect, it } from 'vitest'
 import { BrokerConfigs } from '../../../../broker/config/broker-configs.ts'
 import { configRules } from '../../../../broker/config/config-rules.ts'
@@ -61,19 +61,19 @@ describe('an invalid config', () => {
       GROUP,
       'consumer.session.timeout.ms',
       '5',
-      'consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+      'consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
     ],
     [
       GROUP,
       'share.record.lock.duration.ms',
       '90000',
-      'share.record.lock.duration.ms must be less than or equal to group.share.max.record.lock.duration.ms',
+      'share.record.lock.duration.ms must be in the range 15000 to 60000 inclusive.',
     ],
     [
       GROUP,
       'streams.num.standby.replicas',
       '5',
-      'streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas',
+      'streams.num.standby.replicas must be less than or equal to 2',
     ],
     [
       GROUP,

@@ -25,7 +25,7 @@ function listGroups(world: GroupWorld, version = 5, filter: Input<ListGroupsRequ
 
 function deleteGroups(world: GroupWorld, version: number, groupsNames: readonly string[]) {
   return world.call(deleteGroupsApi, version, { groupsNames }, (coordinator, decoded, respond) =>
-    coordinator.deleteGroups(version, decoded, respond),
+    coordinator.deleteGroups(decoded, respond),
   ).response.results
 }
 
@@ -154,9 +154,7 @@ describe('DeleteGroups', () => {
       ['none', ErrorCode.GROUP_ID_NOT_FOUND],
       ['', ErrorCode.GROUP_ID_NOT_FOUND],
     ])
-    expect(results.map(({ errorMessage }) => errorMessage !== null)).toEqual(
-      version >= 3 ? [false, true, true, true] : [false, false, false, false],
-    )
+    expect(results.map(({ errorMessage }) => errorMessage)).toEqual([null, null, null, null])
     expect(world.committedOffset('simple')).toBe(-1)
     world.failOver()
     expect([...world.shard.groups.keys()]).toEqual(['busy'])

@@ -212,7 +212,7 @@ describe('a group with offsets in an open transaction', () => {
       deleteGroupsApi,
       2,
       { groupsNames: ['g'] },
-      (coordinator, decoded, respond) => coordinator.deleteGroups(2, decoded, respond),
+      (coordinator, decoded, respond) => coordinator.deleteGroups(decoded, respond),
     )
     expect(response.results[0]!.errorCode).toBe(ErrorCode.NONE)
     end(world, 7, true)

@@ -18,6 +18,7 @@ class LifecycleWorld {
   readonly events: NodeEvent[] = []
   epoch = 40
   isFenced = false
+  isOutdated = false
   metadataOffset = 12
   readonly lifecycle: BrokerLifecycle
 
@@ -37,6 +38,7 @@ class LifecycleWorld {
       retryBackoffMs: 20,
     })
     this.lifecycle = new BrokerLifecycle({
+      isRegistrationOutdated: () => this.isOutdated,
       brokerId: 7,
       resumedEpoch,
       incarnationId: 'IncarnationAAAAAAAAAAA',
@@ -92,6 +94,19 @@ describe('BrokerLifecycle', () => {
       wantShutDown: false,
     })
     expect(world.lifecycle.isUnfenced).toBe(false)
+  })
+
+  it('registers again if its registration is outdated, and goes on with heartbeats', () => {
+    const world = new LifecycleWorld().started()
+
+    world.isOutdated = true
+    world.run(INTERVAL_MS)
+    world.isOutdated = false
+    const before = world.heartbeats().length
+    world.run(3 * INTERVAL_MS)
+
+    expect(world.calls).toEqual(['registered 40', 'registered 40'])
+    expect(world.heartbeats().length).toBeGreaterThan(before + 1)
   })
 
   it('keeps the session of a copied broker while it opens its logs', () => {

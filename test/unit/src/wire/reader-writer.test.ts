@@ -210,6 +210,15 @@ describe('a reader', () => {
     expect(hex('00').compactArrayLength(1)).toBe(-1)
   })
 
+  it('limits arrays to 1,000,000 elements and tag sections to 10,000 fields', () => {
+    const padded = (prefix: string): Reader => hex(prefix + '00'.repeat(1_000_001))
+
+    expect(padded('000f4240').arrayLength(1)).toBe(1_000_000)
+    expect(() => padded('000f4241').arrayLength(1)).toThrow('exceed the limit of 1000000')
+    expect(padded('904e').tagCount()).toBe(10_000)
+    expect(() => padded('914e').skipTags()).toThrow('exceed the limit of 10000')
+  })
+
   it('skips a tag section of unknown tags', () => {
     const reader = hex('020001ff0502aabb77')
     reader.skipTags()

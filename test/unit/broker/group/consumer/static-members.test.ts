@@ -34,6 +34,20 @@ describe('a static member of a consumer group', () => {
     expect(world.replayedDump()).toContain('"a2"')
   })
 
+  it.each([
+    ['4.4', ErrorCode.NONE],
+    ['4.3', ErrorCode.GROUP_MAX_SIZE_REACHED],
+  ])('that returns to a full group of Kafka %s gets error %i', (release, errorCode) => {
+    const world = new GroupWorld({
+      config: { consumerMaxSize: 1, readmitsStaticMembers: release === '4.4' },
+    })
+    const member = new ConsumerClient(world, 'a', STATIC)
+    settle([member])
+    member.beat({ memberEpoch: -2 })
+
+    expect(new ConsumerClient(world, 'a2', STATIC).beat()).toMatchObject({ errorCode })
+  })
+
   it('cannot be replaced while it is active', () => {
     const { world } = settledGroup()
     expect(new ConsumerClient(world, 'a2', STATIC).beat()).toMatchObject({

@@ -217,7 +217,7 @@ describe('offsets', () => {
     world.beat('a', 0)
     world.beat('a', -1)
     const reported: number[] = []
-    world.coordinator.deleteGroups(2, { groupsNames: ['g'] }, ({ results = [] }) => {
+    world.coordinator.deleteGroups({ groupsNames: ['g'] }, ({ results = [] }) => {
       reported.push(...results.map(({ errorCode = 0 }) => errorCode))
     })
     expect(reported).toEqual([ErrorCode.NONE])

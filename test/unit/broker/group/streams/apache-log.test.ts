@@ -36,7 +36,7 @@ it('writes the same records as Apache Kafka, from the first join to the deletion
   world.settle(b)
   world.beat(b, { memberEpoch: -1 })
   world.call(deleteGroupsApi, 2, { groupsNames: ['g'] }, (groups, ...rest) =>
-    groups.deleteGroups(2, ...rest),
+    groups.deleteGroups(...rest),
   )
 
   const bytes = Buffer.from(log, 'base64')

@@ -69,6 +69,7 @@ function setUp(address: () => { host: string; port: number } | null = () => ADDR
   const { clock, network } = bench.world.node('broker-1').ports
   const truncated: number[] = []
   const fetcher = new FollowerFetcher({
+    fetchVersion: () => 17,
     slicer: new RequestSlicer({
       clock,
       steps: bench.partition.context.steps,
