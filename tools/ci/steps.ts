@@ -45,7 +45,7 @@ const CONNECTORS = suite('connectors')
 const PLATFORMS = `PATH=$PATH:${CACHE}/powershell/bin ${suite('platforms')}`
 
 const CONFORMANCE = `
-  for release in default 3.9 2.8; do
+  for release in default 4.3 3.9 2.8; do
     ${KEEP_RECORDINGS} ${NPM_RUN} conformance -- --short --release $release
   done`
 // At a low priority, a seed needs more than the default time limit.

@@ -22,7 +22,12 @@ export const DEFAULT_BASELINE: Baseline = {
   listeners: ['broker', 'controller'],
 }
 
-export const BASELINES: readonly Baseline[] = [DEFAULT_BASELINE, older('3.9.1'), older('2.8.2')]
+export const BASELINES: readonly Baseline[] = [
+  DEFAULT_BASELINE,
+  older('4.3.1'),
+  older('3.9.1'),
+  older('2.8.2'),
+]
 
 /** Controller listeners are not compared, because they keep the default release's versions. */
 function older(version: string): Baseline {

@@ -213,7 +213,7 @@ function defaultPart(result: ConformanceResult, run: string): string {
     '',
     `${summary(pairs)} The reason for each documented difference is in ` +
       '[tolerated.json](../../tools/conformance/tolerated.json).',
-    `These results are for the default release. Releases ${links.join(' and ')} have their own sections.`,
+    `These results are for the default release. Releases ${new Intl.ListFormat('en-GB').format(links)} have their own sections.`,
     '',
     'The table gives the number of test cases for each API, then the number of versions with each result.',
     '',

@@ -99,6 +99,7 @@ function versionsAndVariants(
   const range = versionsIn(release, row.key)
   if (range === null || row.before?.some((step) => !isServedBy(release, step))) return []
   if (compareReleases(release.name, row.since ?? release.name) < 0) return []
+  if (compareReleases(release.name, row.until ?? release.name) > 0) return []
 
   const newest = Math.min(row.maxVersion ?? Infinity, range.maxVersion)
   if (newest < (row.minVersion ?? 0)) return []

@@ -33,6 +33,8 @@ interface RowRequest {
   readonly maxVersion?: number
   /** The first release that is compared. */
   readonly since?: ReleaseName
+  /** The last release that is compared. */
+  readonly until?: ReleaseName
   readonly isNewestOnly?: true
   /** A topic with one partition that is created for each case. */
   readonly topic?: string

@@ -28,6 +28,21 @@ export const METADATA_CASES: readonly TestCase[] = [
 
 export const API_VERSIONS_CASES: readonly TestCase[] = [
   { name: 'as a client', body: { clientSoftwareName: 'conformance', clientSoftwareVersion: '1' } },
+  ...(['broker', 'controller'] as const).flatMap((listener) =>
+    Object.entries({
+      'this node': { clusterId: '$clusterId', nodeId: 1 },
+      'another node': { clusterId: '$clusterId', nodeId: 2 },
+      'another cluster': { clusterId: 'other', nodeId: 1 },
+      'only a cluster': { clusterId: '$clusterId', nodeId: -1 },
+      'only a node': { clusterId: null, nodeId: 1 },
+    }).map(([name, target]) => ({
+      name: `for ${name}, on the ${listener}`,
+      listener,
+      minVersion: 5,
+      body: { clientSoftwareName: 'conformance', clientSoftwareVersion: '1', ...target },
+      isVaried: false,
+    })),
+  ),
 ]
 
 export const PRODUCER_ID_CASES: readonly TestCase[] = [
@@ -298,3 +313,11 @@ export const CONTROLLER_CASES: readonly TestCase[] = [
   ['of one without listeners', { ...CONTROLLER, listeners: [], features: [] }] as const,
   ['of an impossible one', { ...CONTROLLER, controllerId: -1, incarnationId: ZERO_UUID }] as const,
 ].map(([name, body]) => ({ name, body, listener: 'controller', isVaried: false }))
+
+/** `CONTROLLER_CASES` registers controller 7, if the selection includes it. */
+export const UNREGISTER_CONTROLLER_CASES: readonly TestCase[] = [
+  named('an unknown controller', { controllerId: 77 }),
+  named('the active controller', { controllerId: 1 }),
+  { name: 'an unknown controller, directly', listener: 'controller', body: { controllerId: 77 } },
+  { name: 'a registered controller', body: { controllerId: 7 }, isVaried: false },
+]

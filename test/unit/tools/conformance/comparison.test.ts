@@ -255,6 +255,7 @@ describe('the verdict', () => {
       'old',
       'new',
       'old',
+      'old',
     ])
   })
 

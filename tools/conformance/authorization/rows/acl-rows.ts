@@ -95,6 +95,10 @@ const CREATIONS: Readonly<Record<string, Body>> = {
   'a principal without a name': { principal: 'User:' },
   'a principal without a type': { principal: 'created' },
   'an empty name': { resourceName: '' },
+  'a range of hosts': { host: '10.0.0.0/8' },
+  'a range of IPv6 hosts': { host: '2001:db8::/32' },
+  'a prefix that is too long': { host: '10.0.0.0/33' },
+  'a range without an address': { host: 'localhost/8' },
 }
 
 export const ACL_ROWS: readonly Row[] = [

@@ -7,7 +7,7 @@ import { OTHER_HOST } from './resources.ts'
 
 /** These APIs need one operation on the cluster, and use the first case of the main comparison. */
 const CLUSTER_APIS: readonly (readonly [OperationName, readonly number[]])[] = [
-  ['ALTER', [34, 43, 45, 51, 57, 64, 80, 81]],
+  ['ALTER', [34, 43, 45, 51, 57, 64, 80, 81, 94]],
   ['ALTER_CONFIGS', [49]],
   ['DESCRIBE', [46, 55]],
   ['DESCRIBE_CONFIGS', [48, 74]],
