@@ -2,7 +2,7 @@
 //   Before Kafka 4, also 0-3, which get message sets.
 // Behaviour: long polling, byte limits, isolation levels, epoch fencing and divergence detection
 //   follow Kafka's ReplicaManager. Supports incremental sessions (KIP-227) and fetching from
-//   followers (KIP-392, replica.selector.class). As in Kafka 4.3, every version can receive zstd
+//   followers (KIP-392, replica.selector.class). As in Kafka 4, every version can receive zstd
 //   batches. A partition's records end in a partial batch when they reach a byte limit.
 // Added: v7 sessions; v9 current leader epoch; v11 rack; v12 last fetched epoch; v13 topic IDs; v15
 //   replica state; v16 leader endpoints; v17 directory IDs; v18 high watermark.

@@ -1,12 +1,12 @@
 /**
- * The broker configs that can change at run time (KIP-226), as reported by Apache Kafka 4.3 in the
+ * The broker configs that can change at run time (KIP-226), as reported by Apache Kafka 4.4 in the
  * read-only flag of DescribeConfigs and in IncrementalAlterConfigs errors.
  */
 
 import type { Release } from '../release/release.ts'
 import { splitSettingName } from './setting-checks.ts'
 
-/** Settable per broker or cluster-wide. The last three are topic defaults added in 4.4. */
+/** Settable per broker or cluster-wide. */
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'background.threads',
   'compression.gzip.level',

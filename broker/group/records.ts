@@ -18,7 +18,7 @@ import {
 import type { Input, MessageSchema } from '../../src/wire/schema.ts'
 import type { CoordinatorRecord } from '../coordinator/outcome.ts'
 
-/** The version that Kafka 4.3 writes. Version 4 is defined but unused. */
+/** The version that Kafka 4.4 writes. Version 4 is defined but unused. */
 const GROUP_METADATA_VERSION = 3
 const OFFSET_COMMIT_VERSION = 4
 /** The only version with a per-commit expiry time, which OffsetCommit v2-4 can set. */

@@ -311,6 +311,6 @@ describe('quotas and features', () => {
     const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel: 99, upgradeType: 1 }]
     const answer = await ask(2, updateFeaturesApi, 2, { timeoutMs: 5000, featureUpdates })
     expect(answer.errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION)
-    expect(answer.errorMessage).toContain('only supports versions 7-30')
+    expect(answer.errorMessage).toContain('only supports versions 7-33')
   })
 })
