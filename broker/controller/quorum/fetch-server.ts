@@ -164,7 +164,8 @@ export class FetchServer {
       epoch: partition.currentLeaderEpoch,
       offset: partition.fetchOffset,
       lastEpoch: partition.lastFetchedEpoch,
-      maxBytes: Math.max(0, Math.min(request.maxBytes, partition.partitionMaxBytes)),
+      // Kafka's nodes leave the partition's own limit at 0.
+      maxBytes: Math.max(0, request.maxBytes),
       highWatermark: partition.highWatermark,
       deadlineMs: this.#context.clock.monoMs() + request.maxWaitMs,
       respond,

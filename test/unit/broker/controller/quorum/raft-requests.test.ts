@@ -309,7 +309,7 @@ interface FetchFields {
   readonly lastFetchedEpoch?: number
   readonly highWatermark?: number
   readonly maxWaitMs?: number
-  readonly partitionMaxBytes?: number
+  readonly maxBytes?: number
 }
 
 function fetch(
@@ -319,12 +319,12 @@ function fetch(
   version = 18,
 ): FetchResponse {
   const { replicaId = 102, clusterId = CLUSTER_ID, topicId = METADATA_TOPIC_ID, ...rest } = fields
-  const { maxWaitMs = 0, highWatermark, ...partition } = rest
+  const { maxWaitMs = 0, maxBytes = 1_000_000, highWatermark, ...partition } = rest
   const base = {
     currentLeaderEpoch: 1,
     fetchOffset: 5,
     lastFetchedEpoch: 1,
-    partitionMaxBytes: 1_000_000,
+    partitionMaxBytes: 0,
   }
   const known = version >= 18 && highWatermark !== undefined ? { highWatermark } : {}
   const replica = version >= 15 ? { replicaState: { replicaId } } : { replicaId }
@@ -333,6 +333,7 @@ function fetch(
     clusterId,
     ...replica,
     maxWaitMs,
+    maxBytes,
     topics: [{ ...topic, partitions: [{ ...base, ...partition, ...known }] }],
   }
   return sendRequest<FetchRequest, FetchResponse>(
@@ -397,7 +398,7 @@ describe('a Fetch request', () => {
     const one = fetched(cluster, leader, {
       fetchOffset: 0,
       lastFetchedEpoch: 0,
-      partitionMaxBytes: 1,
+      maxBytes: 1,
     })
     expect(all.highWatermark).toBe(5)
     expect(one.records!.length).toBeGreaterThan(0)
