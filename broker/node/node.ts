@@ -41,6 +41,7 @@ export interface NodeOptions {
   /**
    * Called once, when the node is ready. A broker is ready when it is unfenced and serving. A
    * controller-only node is ready when it knows the leader and has applied all committed metadata.
+   * A controller that joins the quorum by itself must also have become a voter.
    */
   readonly onReady: () => void
   /** Called when the node cannot continue. The owner must discard it. */
@@ -396,7 +397,7 @@ export class BrokerNode {
     if (this.#quorum.isCaughtUp) this.#authorizer?.onLoaded()
     if (this.#wasReady || this.#isStopping) return
     const isReady = this.#broker === null ? this.#quorum.isCaughtUp : this.#broker.isReady
-    if (!isReady) return
+    if (!isReady || this.#quorum.isJoining) return
     this.#wasReady = true
     this.#options.onReady()
   }

@@ -19,6 +19,7 @@ import { readInitialVoters } from '../storage/bootstrap-checkpoint.ts'
 
 /** The maximum fetch wait, as a fraction of the fetch timeout. */
 const MAX_WAIT_FRACTION = 0.45
+const AUTO_JOIN = 'controller.quorum.auto.join.enable'
 const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers'
 
 export interface RaftManagerOptions {
@@ -91,6 +92,14 @@ export class RaftManager {
     return isKnown && this.#publisher.image.lastOffset + 1 >= highWatermark
   }
 
+  /** Whether this controller adds itself to the voters, and that is not committed yet. */
+  get isJoining(): boolean {
+    const { membership, kraftVersion, highWatermark } = this.raft
+    const joins = kraftVersion > 0 && this.#options.config.boolean(AUTO_JOIN)
+    const hasJoined = membership.isVoter && membership.votersOffset < highWatermark
+    return joins && membership.isController && !hasJoined
+  }
+
   /** Syncs the records that `raft` left unsynced when it stopped. May call `done` synchronously. */
   flush(done: (error: Error | null) => void): void {
     if (this.log.isDurable) done(null)
@@ -123,7 +132,7 @@ export class RaftManager {
         requestTimeoutMs: config.int('controller.quorum.request.timeout.ms'),
         retryBackoffMs: config.int('controller.quorum.retry.backoff.ms'),
         fetchMaxWaitMs: fetchMaxWaitMs(config),
-        autoJoin: config.boolean('controller.quorum.auto.join.enable'),
+        autoJoin: config.boolean(AUTO_JOIN),
       },
       sliceBytes: config.int(SLICE_BYTES_CONFIG),
       clock: ports.clock.steady,

@@ -368,7 +368,7 @@ function replaceVoter(
 
     // The observers also include the disks that earlier replacements have removed.
     const [observer] = quorum.observers.filter(isNew).sort((a, b) => b.lastFetchMs - a.lastFetchMs)
-    if (observer === undefined || observer.logEndOffset < quorum.highWatermark) return false
+    if (observer === undefined || observer.lastCaughtUpMs < 0) return false
 
     if (quorum.voters.some((each) => each.id === id)) {
       yield* attempt(voters.remove(id, former.directoryId))

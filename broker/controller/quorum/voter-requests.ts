@@ -12,13 +12,15 @@ import { DYNAMIC_KRAFT_VERSION, needsUpdate } from './voter-set.ts'
 const ADD_VOTER_VERSION = 1
 
 /**
- * The requests with which a follower corrects its own entry in the voter set (KIP-853). As in
- * Kafka, at most one is sent per fetch timeout. The log then shows whether it took effect.
+ * The requests with which a follower corrects its own entry in the voter set (KIP-853). The log
+ * shows whether one took effect. As in Kafka, they are a fetch timeout apart, which leaves time to
+ * stop a controller after its removal. Only a node's first join is retried sooner.
  */
 export class VoterRequests {
   readonly #context: RaftContext
   #role: Follower | null = null
   #dueAtMs = Infinity
+  #hasBeenVoter = false
   /** The last epoch whose leader has accepted this node's description. */
   #describedEpoch: LeaderEpoch = -1
 
@@ -31,16 +33,20 @@ export class VoterRequests {
     const { membership, config } = this.#context
     if (!membership.isController || (role === this.#role && nowMs < this.#dueAtMs)) return
 
+    const isDynamic = membership.kraftVersion === DYNAMIC_KRAFT_VERSION
+    const joins = isDynamic && config.autoJoin && !membership.isVoter
+    this.#hasBeenVoter ||= isDynamic && membership.isVoter
+
     const isDue = role === this.#role
+    const isUrgent = joins && !this.#hasBeenVoter
     this.#role = role
-    this.#dueAtMs = nowMs + config.fetchTimeoutMs
+    this.#dueAtMs = nowMs + (isUrgent ? config.retryBackoffMs : config.fetchTimeoutMs)
 
     const leader = membership.addressOf(role.leaderId)
     if (!isDue || leader === null) return
 
-    const isDynamic = membership.kraftVersion === DYNAMIC_KRAFT_VERSION
-    if (membership.isVoter) this.#describe(leader, role.epoch, isDynamic)
-    else if (isDynamic && config.autoJoin) this.#join(leader)
+    if (joins) this.#join(leader)
+    else if (membership.isVoter) this.#describe(leader, role.epoch, isDynamic)
   }
 
   /** The leader of a static quorum keeps the descriptions in memory, for the upgrade. */

@@ -1,5 +1,6 @@
 // Adds, removes and kills voters of both implementations in one quorum, under load. The tests are
 // the consecutive steps of one run.
+import { setInterval } from 'node:timers/promises'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { hasErrorCode } from '../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
@@ -19,6 +20,7 @@ const APACHE: Implementation = 'Apache Kafka'
 const [FIRST, SECOND, THIRD, FOURTH] = [CONTROLLER_ID, 101, 102, 103]
 const AUTO_JOIN = { 'controller.quorum.auto.join.enable': 'true' }
 const QUOTA = new Map([['producer_byte_rate', 1e9]])
+const QUOTA_EVERY_MS = 100
 const STEP_MS = 4 * TIMEOUT_MS
 
 const kafka = await findKafka()
@@ -39,11 +41,12 @@ async function leaderId() {
 
 /** Waits until the node's current disk is among the voters or observers, and has caught up. */
 async function untilListed(id: number, list: 'voters' | 'observers') {
+  const { highWatermark } = await cluster.admin.quorum.describe()
   await cluster.until(`node ${id} to be among the ${list}`, async () => {
     const quorum = await cluster.admin.quorum.describe()
     const directories = [cluster.directoryIdOf(id), ZERO_UUID]
     const own = quorum[list].find((it) => it.id === id && directories.includes(it.directoryId))
-    return (own !== undefined && own.logEndOffset >= quorum.highWatermark) || JSON.stringify(quorum)
+    return (own !== undefined && own.logEndOffset >= highWatermark) || JSON.stringify(quorum)
   })
 }
 
@@ -99,8 +102,10 @@ class MetadataLoad {
   }
 
   async #run() {
-    for (let next = 0; this.#isRunning; next += 1) {
-      const name = `client-${next}`
+    for await (const _ of setInterval(QUOTA_EVERY_MS)) {
+      if (!this.#isRunning) return
+
+      const name = `client-${this.committed.length}`
       await cluster.admin.quotas.alter(new Map([['client-id', name]]), QUOTA)
       this.committed.push(name)
     }
@@ -126,6 +131,7 @@ describe.skipIf(kafka === null)('a quorum that starts with one voter', () => {
 
   afterAll(async () => {
     load?.close()
+    void metadata?.stop().catch(() => {})
     await cluster?.close()
   })
 
