@@ -23,6 +23,8 @@ export interface ListenerSecurityOptions {
   readonly config: Config
   readonly ports: NodePorts
   readonly scram: () => ScramImage
+  /** The size of the quorum, as far as the node knows it at startup. */
+  readonly voterCount: number
 }
 
 /** The TLS settings and authentication that a listener's security protocol requires. */
@@ -64,11 +66,12 @@ function certificateGuard(settings: SecuritySettings): ListenerSecurity['guard']
 }
 
 function saslGuard(
-  { listener: { name }, config, ports, scram }: ListenerSecurityOptions,
+  { listener: { name }, config, ports, scram, voterCount }: ListenerSecurityOptions,
   settings: SecuritySettings,
   warn: WarnOfSetting,
 ): ListenerSecurity['guard'] {
-  if (config.list('controller.listener.names')[0] === name) checkQuorumMechanism(config)
+  if (config.list('controller.listener.names')[0] === name && voterCount > 1)
+    checkQuorumMechanism(config)
   const { clock, events } = ports
   const { originals } = config
   const random = ports.random.fork(`sasl ${name}`)
@@ -92,7 +95,7 @@ function saslGuard(
 /** SCRAM credentials are in the metadata log, which voters can read only after an election. */
 function checkQuorumMechanism(config: Config): void {
   const mechanism = config.string('sasl.mechanism.controller.protocol')
-  if (!mechanism.startsWith('SCRAM') || config.list('controller.quorum.voters').length < 2) return
+  if (!mechanism.startsWith('SCRAM')) return
   throw new ConfigError(
     `sasl.mechanism.controller.protocol is ${mechanism}, but controllers cannot read SCRAM ` +
       'credentials before they have elected a leader. Use PLAIN, OAUTHBEARER or mutual TLS',

@@ -29,6 +29,7 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
       config,
       ports,
       scram: () => services.image().scram,
+      voterCount: services.raft.membership.voters.size,
     })
     const router = new Router(
       API_ROUTES,

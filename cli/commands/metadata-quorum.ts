@@ -1,3 +1,4 @@
+import { hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import type { Admin, Properties } from '../../src/client/index.ts'
 import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
@@ -64,6 +65,7 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
           { short: '-d', isRequired: true },
         ),
         DRY_RUN,
+        { names: ['--unregister'], description: 'Also remove its registration from the metadata.' },
       ],
     },
   ],
@@ -155,10 +157,30 @@ function removeAction({ values }: ParsedArguments, io: ToolIo): Action {
   if (id < 0) throw new ToolError(`Invalid negative --controller-id: ${id}`)
   const directoryId = directoryIdOf(textOf(values, 'controller-directory-id') ?? '')
   const isDry = values.has('dry-run')
+  const unregisters = values.has('unregister')
+  const failure = (action: string, error: unknown): ToolError =>
+    new ToolError(
+      `Failed to ${action} ${id}: ${messageOf(error)}. To unregister the controller from the ` +
+        `cluster, run \`kafka-cluster.sh unregister-controller --id ${id}\`.`,
+    )
+
   return async (admin) => {
-    if (!isDry) await withCallName('removeRaftVoter', admin.quorum.removeVoter(id, directoryId))
-    const done = isDry ? 'DRY RUN of removing' : 'Removed'
-    io.out(`${done} KRaft controller ${id} with directory id ${directoryId}`)
+    try {
+      if (!isDry) await withCallName('removeRaftVoter', admin.quorum.removeVoter(id, directoryId))
+    } catch (error) {
+      const isNoVoter = hasErrorCode(error, 'UNSUPPORTED_VERSION', 'VOTER_NOT_FOUND')
+      throw unregisters && isNoVoter ? failure('remove KRaft voter', error) : error
+    }
+    const removed = isDry ? 'DRY RUN of removing' : 'Removed'
+    io.out(`${removed} KRaft controller ${id} with directory id ${directoryId}`)
+    if (!unregisters) return
+
+    try {
+      if (!isDry) await admin.cluster.unregisterController(id)
+    } catch (error) {
+      throw failure('unregister controller', error)
+    }
+    io.out(`${isDry ? 'DRY RUN of unregistering' : 'Unregistered'} KRaft controller ${id}`)
   }
 }
 

@@ -49,7 +49,8 @@ export class RaftCluster {
   readonly ports = new Map<number, number>()
   /** Whether nodes that start have controller.quorum.voters. */
   hasStaticVoters: boolean
-  readonly #initialVoters: VoterSet | null
+  /** The voters that the directories of these voters were formatted with. */
+  initialVoters: VoterSet | null
   readonly #wipes = new Map<number, number>()
   readonly #config: RaftConfig
   readonly #nodes = new Map<number, RaftNode>()
@@ -64,7 +65,7 @@ export class RaftCluster {
     this.controllerIds = range(1, options.voters + (options.spares ?? 0))
     this.ids = [...this.controllerIds, ...range(101, options.observers ?? 0)]
     this.hasStaticVoters = options.isDynamic !== true
-    this.#initialVoters = this.hasStaticVoters
+    this.initialVoters = this.hasStaticVoters
       ? null
       : new VoterSet(this.voterIds.map((id) => this.voter(id)))
     this.world.onEvent((event) => {
@@ -95,10 +96,10 @@ export class RaftCluster {
       port: CONTROLLER_PORT,
     }))
     const { directoryId, endpoints } = this.voter(id)
-    const isInitialVoter = this.#initialVoters?.isVoter({ id, directoryId }) === true
+    const isInitialVoter = this.initialVoters?.isVoter({ id, directoryId }) === true
     const quorum = {
       staticVoters: this.hasStaticVoters ? voters : [],
-      initialVoters: isInitialVoter ? this.#initialVoters : null,
+      initialVoters: isInitialVoter ? this.initialVoters : null,
       bootstrapServers: this.hasStaticVoters
         ? []
         : this.controllerIds.flatMap((each) => this.voter(each).endpoints),

@@ -59,13 +59,13 @@ it('keeps the levels of 3.9 until `features upgrade`, and then rejects that rele
     'metadata.version was upgraded to 25.',
     'transaction.version was upgraded to 2.',
   ])
-  expect(outcome.err).toContain('kraft.version stays at 0')
 
   expect(await features(file, 'upgrade --release-version 4.2')).toMatchObject({ code: 0 })
   expect(await features(file, 'downgrade --release-version 4.0')).toMatchObject({ code: 0 })
   expect(await levelsOf(file)).toMatchObject({
     'metadata.version': '4.0-IV3',
     'group.version': '1',
+    'kraft.version': '1',
     'share.version': '0',
   })
   await stop(final)

@@ -1,4 +1,4 @@
-// The expected responses were compared with those of Apache Kafka 4.3.1 with static voters.
+// The expected responses were compared with those of Apache Kafka with static voters.
 import { describe, expect, it } from 'vitest'
 import { addRaftVoterHandler } from '../../../../broker/api/80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from '../../../../broker/api/81-remove-raft-voter.ts'

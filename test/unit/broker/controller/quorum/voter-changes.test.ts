@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { VoterSet } from '../../../../../broker/controller/quorum/voter-set.ts'
 import { messageOf } from '../../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -274,6 +275,23 @@ describe('a static quorum', () => {
     expect(cluster.node(2).raft.membership.voters.all).toEqual(
       [1, 2, 3, 4].map((id) => cluster.voter(id)),
     )
+  })
+
+  it('becomes dynamic if its directories were formatted with voters that its log lacks', () => {
+    const cluster = new RaftCluster({ seed: 1, voters: 3, spares: 1 })
+    cluster.startAll()
+    cluster.runUntilConverged()
+    cluster.initialVoters = new VoterSet(cluster.voterIds.map((id) => cluster.voter(id)))
+
+    cluster.cutPower()
+    cluster.runUntilConverged()
+    expect(cluster.leader?.raft.kraftVersion).toBe(0)
+
+    cluster.hasStaticVoters = false
+    cluster.cutPower()
+    cluster.runUntilConverged()
+    expect(change(cluster, 'add')).toEqual(SUCCESS)
+    cluster.checkLogs(true)
   })
 
   it('cannot be upgraded before each voter has contacted the leader', () => {
