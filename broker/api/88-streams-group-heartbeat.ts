@@ -1,10 +1,9 @@
-// Versions: 0.
+// Versions: 0-1.
 // Behaviour: joins, heartbeats in or leaves a streams group, returns the member's tasks, and
 //   creates missing internal topics on behalf of the client (KIP-1071). Returns UNSUPPORTED_VERSION
 //   if streams.version is 0 or group.coordinator.rebalance.protocols lacks `streams`.
-// Added: nothing since v0.
-// Not done: v1 (Kafka 4.4). As in Kafka 4.3, static members, warm-up tasks, source topic patterns
-//   and topology updates are rejected.
+// Added: v1 requests for the topology description (KIP-1331), and MISSING_CLIENT_TAGS.
+// Not done: nothing. As in Kafka, source topic patterns and topology updates are rejected.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   streamsGroupHeartbeatApi,
@@ -25,7 +24,7 @@ type Response = Input<StreamsGroupHeartbeatResponse>
 export const streamsGroupHeartbeatHandler: HandlerOf<typeof streamsGroupHeartbeatApi> = {
   api: streamsGroupHeartbeatApi,
   minVersion: 0,
-  maxVersion: 0,
+  maxVersion: 1,
   listeners: ['broker'],
   authorization: allOf<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(
     onGroup('READ'),
@@ -34,12 +33,12 @@ export const streamsGroupHeartbeatHandler: HandlerOf<typeof streamsGroupHeartbea
     ),
   ),
   handle(context, request, respond) {
-    const { services, clientId, client } = context
+    const { services, clientId, client, apiVersion: version } = context
     const rejection = servesStreamsGroups(services)
       ? validateTopics(context, namedTopicsOf(request.topology?.subtopologies ?? []))
       : { errorCode: ErrorCode.UNSUPPORTED_VERSION }
     if (rejection !== null) return respond(rejection)
-    const heartbeat = { clientId: clientId ?? '', clientHost: `/${client.host}`, request }
+    const heartbeat = { version, clientId: clientId ?? '', clientHost: `/${client.host}`, request }
     services.groups.streamsGroupHeartbeat(heartbeat, ({ response, missingTopics = [] }) => {
       if (missingTopics.length === 0) return respond(response)
       const reason = createTopics(context, missingTopics, response.heartbeatIntervalMs ?? 0)

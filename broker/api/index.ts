@@ -88,6 +88,7 @@ import { streamsGroupDescribeHandler } from './89-streams-group-describe.ts'
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
+import { streamsGroupTopologyDescriptionUpdateHandler } from './93-streams-group-topology-description-update.ts'
 import { unregisterControllerHandler } from './94-unregister-controller.ts'
 import { withAuthorization } from './authorization/rules.ts'
 import type { ApiRoute } from './request-context.ts'
@@ -178,10 +179,11 @@ export const API_ROUTES: readonly ApiRoute[] = [
   { apiKey: 85, minVersion: 0, maxVersion: 1, listeners: ['broker'], load: () => withAuthorization(writeShareGroupStateHandler) },
   { apiKey: 86, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(deleteShareGroupStateHandler) },
   { apiKey: 87, minVersion: 0, maxVersion: 1, listeners: ['broker'], load: () => withAuthorization(readShareGroupStateSummaryHandler) },
-  { apiKey: 88, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(streamsGroupHeartbeatHandler) },
-  { apiKey: 89, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(streamsGroupDescribeHandler) },
+  { apiKey: 88, minVersion: 0, maxVersion: 1, listeners: ['broker'], load: () => withAuthorization(streamsGroupHeartbeatHandler) },
+  { apiKey: 89, minVersion: 0, maxVersion: 1, listeners: ['broker'], load: () => withAuthorization(streamsGroupDescribeHandler) },
   { apiKey: 90, minVersion: 0, maxVersion: 1, listeners: ['broker'], load: () => withAuthorization(describeShareGroupOffsetsHandler) },
   { apiKey: 91, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(alterShareGroupOffsetsHandler) },
   { apiKey: 92, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(deleteShareGroupOffsetsHandler) },
+  { apiKey: 93, minVersion: 0, maxVersion: 0, listeners: ['broker'], load: () => withAuthorization(streamsGroupTopologyDescriptionUpdateHandler) },
   { apiKey: 94, minVersion: 0, maxVersion: 0, listeners: ['broker', 'controller'], load: () => withAuthorization(unregisterControllerHandler) },
 ]

@@ -3,17 +3,16 @@ import type { Config, ConfigDef } from '../../src/base/config-def.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import {
-  brokerConfigDef,
   clientMetricsConfigDef,
   configDefsOf,
   type BrokerConfigSources,
   type ConfigDefs,
 } from './config.ts'
+import { findGroupConfigProblem } from './group-config-rules.ts'
 import { describeTopic } from './config-description.ts'
 import { validateTieredTopic } from './tiered-storage.ts'
 import type { ConfigProblem, ConfigRules } from '../controller/control-context.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
-import { releaseOf } from '../release/release.ts'
 
 type Values = ReadonlyMap<string, string>
 
@@ -130,51 +129,9 @@ function validateTopic(config: Config, values: Values): ConfigProblem | null {
   return null
 }
 
-/** Enforces the broker's bounds, such as `group.consumer.min.session.timeout.ms`. */
 function validateGroup(config: Config, values: Values): ConfigProblem | null {
-  for (const [name, value] of values) {
-    const violation = findBoundViolation(config, name, Number(value))
-    if (violation !== null) return invalidConfig(`${name} must be ${violation}`)
-  }
-
-  const effective = (name: string): number =>
-    Number(values.get(name) ?? config.int(`group.${name}`))
-  for (const kind of ['consumer', 'share', 'streams']) {
-    const session = `${kind}.session.timeout.ms`
-    const heartbeat = `${kind}.heartbeat.interval.ms`
-    if (
-      (values.has(session) || values.has(heartbeat)) &&
-      effective(session) <= effective(heartbeat)
-    ) {
-      return invalidConfig(`${session} must be greater than ${heartbeat}`)
-    }
-  }
-  return null
-}
-
-/** The end of Kafka's message for a value that is out of bounds, or null. */
-function findBoundViolation(config: Config, name: string, value: number): string | null {
-  const low = boundName(name, 'min')
-  const high = boundName(name, 'max')
-  const min = low === null ? -Infinity : config.long(low)
-  const max = high === null ? Infinity : config.long(high)
-  if (!(value < min || value > max)) return null
-
-  if (!releaseOf(config).rules.reportsGroupConfigBounds) {
-    return value < min ? `greater than or equal to ${low}` : `less than or equal to ${high}`
-  }
-  if (low !== null && high !== null) return `in the range ${min} to ${max} inclusive.`
-  return value < min ? `greater than or equal to ${min}` : `less than or equal to ${max}`
-}
-
-/** The broker config that bounds a group config, or null. */
-function boundName(name: string, end: 'min' | 'max'): string | null {
-  const dot = name.indexOf('.')
-  const [kind, rest] = [name.slice(0, dot), name.slice(dot + 1)]
-  const candidates = [rest, rest.replace(/^num\./, '')].map(
-    (tail) => `group.${kind}.${end}.${tail}`,
-  )
-  return candidates.find((candidate) => brokerConfigDef.keys.has(candidate)) ?? null
+  const message = findGroupConfigProblem(config, values)
+  return message === null ? null : invalidConfig(message)
 }
 
 function validateClientMetrics(values: Values): ConfigProblem | null {

@@ -2,6 +2,7 @@ import { findUnsupported, isCoveredByFeature } from '../../src/base/setting-supp
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
+import { DEAD_LETTER_LEVEL, SHARE_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Release } from '../release/release.ts'
 import type { BrokerConfigs } from './broker-configs.ts'
@@ -66,7 +67,7 @@ export class IgnoredConfigs {
       const reason =
         scope === 'broker'
           ? this.#brokerReason(name, text)
-          : resourceReason(this.#release, scope, name, text)
+          : (resourceReason(this.#release, scope, name, text) ?? featureReason(image, name))
       if (reason === null || this.#reported.has(`${scope} ${name}`)) continue
       this.#reported.add(`${scope} ${name}`)
       this.#events.emit('config.ignored', { scope, resource: resourceName, name, reason })
@@ -102,6 +103,14 @@ function resourceReason(
   if (key === undefined) return absenceReason(release, name)
 
   return findUnsupported(scope, { name, base: name, text }, key)?.message ?? null
+}
+
+/** A cluster that an earlier release created keeps its feature levels. */
+function featureReason(image: MetadataImage, name: string): string | null {
+  if (name !== 'errors.deadletterqueue.topic.name') return null
+  if ((image.features.get(SHARE_VERSION) ?? 0) >= DEAD_LETTER_LEVEL) return null
+
+  return `${name} has no effect until the feature ${SHARE_VERSION} is upgraded to ${DEAD_LETTER_LEVEL}.`
 }
 
 function absenceReason(release: Release, name: string): string {

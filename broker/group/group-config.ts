@@ -1,10 +1,29 @@
 import type { Config } from '../../src/base/config-def.ts'
+import { trimValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { DEFAULT_RELEASE } from '../release/release-names.ts'
 import { releaseOf } from '../release/release.ts'
+import { resolveRules, type Rules } from '../release/rules.ts'
 
 const MINUTE_MS = 60_000
 /** Kafka can also load custom assignors by class name; Kafkette cannot. */
 const CONSUMER_ASSIGNORS: readonly string[] = ['uniform', 'range']
+/** The only topology description plugin that Kafka ships (KIP-1331). */
+const IN_MEMORY_PLUGIN = 'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin'
+/** The broker configs that bound these group configs, where they are not `min.*` and `max.*`. */
+const IRREGULAR_BOUNDS: Readonly<Record<string, SettingBounds>> = {
+  'streams.acceptable.recovery.lag': {},
+  'streams.initial.rebalance.delay.ms': {},
+  'streams.num.standby.replicas': { max: 'group.streams.max.standby.replicas' },
+  'streams.num.warmup.replicas': { max: 'group.streams.max.warmup.replicas' },
+  'streams.task.offset.interval.ms': { min: 'group.streams.min.task.offset.interval.ms' },
+}
+
+/** The names of the broker configs that bound a group config. */
+export interface SettingBounds {
+  readonly min?: string
+  readonly max?: string
+}
 
 export interface GroupConfig {
   /** group.min.session.timeout.ms */
@@ -13,11 +32,7 @@ export interface GroupConfig {
   readonly maxSessionTimeoutMs: number
   /** group.initial.rebalance.delay.ms */
   readonly initialRebalanceDelayMs: number
-  /** Whether a member must send SyncGroup within the rebalance timeout. */
-  readonly hasSyncDeadline: boolean
-  /** See the release rules of these names. */
-  readonly settlesEmptyGroups: boolean
-  readonly readmitsStaticMembers: boolean
+  readonly rules: Rules
   /** group.max.size: members of one group */
   readonly maxSize: number
   /** group.consumer.max.size: members of one group of the consumer protocol */
@@ -34,6 +49,8 @@ export interface GroupConfig {
   readonly shareInitializeRetryMs: number
   /** group.streams.max.size */
   readonly streamsMaxSize: number
+  /** group.streams.topology.description.plugin.class names Kafka's in-memory plugin. */
+  readonly storesTopologyDescriptions: boolean
   /** offset.metadata.max.bytes */
   readonly offsetMetadataMaxBytes: number
   /** offsets.retention.minutes */
@@ -54,9 +71,7 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
   minSessionTimeoutMs: 6_000,
   maxSessionTimeoutMs: 1_800_000,
   initialRebalanceDelayMs: 3_000,
-  hasSyncDeadline: true,
-  settlesEmptyGroups: true,
-  readmitsStaticMembers: true,
+  rules: resolveRules(DEFAULT_RELEASE),
   maxSize: 2_147_483_647,
   consumerMaxSize: 2_147_483_647,
   consumerAssignors: ['uniform', 'range'],
@@ -65,6 +80,7 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
   shareMaxSize: 200,
   shareInitializeRetryMs: 30_000,
   streamsMaxSize: 2_147_483_647,
+  storesTopologyDescriptions: false,
   offsetMetadataMaxBytes: 4_096,
   offsetsRetentionMs: 10_080 * MINUTE_MS,
   offsetsRetentionCheckIntervalMs: 600_000,
@@ -75,16 +91,21 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
 
 /** Returns a group's effective value of a group config, such as `consumer.session.timeout.ms`. */
 export type GroupSetting = (groupId: string, name: string) => number
+/** Like `GroupSetting`, for a list. */
+export type GroupListSetting = (groupId: string, name: string) => readonly string[]
 
 /** Throws `ConfigError` if the settings are inconsistent. */
 export function groupConfigFrom(config: Config): GroupConfig {
   for (const kind of ['consumer', 'share', 'streams']) checkBounds(config, kind)
-  const [standbys, limit] = [
-    'group.streams.num.standby.replicas',
-    'group.streams.max.standby.replicas',
-  ]
-  if (config.int(standbys) > config.int(limit)) {
-    throw new ConfigError(`${standbys} must be less than or equal to ${limit}`)
+  for (const name of Object.keys(IRREGULAR_BOUNDS)) {
+    const { min, max } = boundsOf(name)
+    const value = config.long(`group.${name}`)
+    if (min !== undefined && value < config.int(min)) {
+      throw new ConfigError(`group.${name} must be greater than or equal to ${min}`)
+    }
+    if (max !== undefined && value > config.int(max)) {
+      throw new ConfigError(`group.${name} must be less than or equal to ${max}`)
+    }
   }
   const consumerAssignors = config.list('group.consumer.assignors').map(assignorNameOf)
   const unknown = consumerAssignors.find((name) => !CONSUMER_ASSIGNORS.includes(name))
@@ -94,13 +115,12 @@ export function groupConfigFrom(config: Config): GroupConfig {
       `group.consumer.assignors: unknown assignor "${unknown}"; the supported assignors are ${known}`,
     )
   }
+  const { rules } = releaseOf(config)
   return {
     minSessionTimeoutMs: config.int('group.min.session.timeout.ms'),
     maxSessionTimeoutMs: config.int('group.max.session.timeout.ms'),
     initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
-    hasSyncDeadline: releaseOf(config).rules.hasSyncDeadline,
-    settlesEmptyGroups: releaseOf(config).rules.settlesEmptyGroups,
-    readmitsStaticMembers: releaseOf(config).rules.readmitsStaticMembers,
+    rules,
     maxSize: config.int('group.max.size'),
     consumerMaxSize: config.int('group.consumer.max.size'),
     consumerAssignors,
@@ -109,13 +129,15 @@ export function groupConfigFrom(config: Config): GroupConfig {
     shareMaxSize: config.int('group.share.max.size'),
     shareInitializeRetryMs: config.int('group.share.initialize.retry.interval.ms'),
     streamsMaxSize: config.int('group.streams.max.size'),
+    storesTopologyDescriptions:
+      config.value('group.streams.topology.description.plugin.class') === IN_MEMORY_PLUGIN,
     offsetMetadataMaxBytes: config.int('offset.metadata.max.bytes'),
     offsetsRetentionMs: config.int('offsets.retention.minutes') * MINUTE_MS,
     offsetsRetentionCheckIntervalMs: config.long('offsets.retention.check.interval.ms'),
     offsetsCommitTimeoutMs: config.int('offsets.commit.timeout.ms'),
     offsetsLoadBufferBytes: config.int('offsets.load.buffer.size'),
     isNewCoordinator:
-      releaseOf(config).rules.usesNewGroupCoordinator ||
+      rules.usesNewGroupCoordinator ||
       config
         .list('group.coordinator.rebalance.protocols')
         .some((name) => name.toLowerCase() === 'consumer'),
@@ -158,17 +180,35 @@ export function groupSettings(
 ): GroupSetting {
   return (groupId, name) => {
     const own = overridesOf(groupId).get(name)
-    if (own === undefined) return config.int(`group.${name}`)
-    if (name === 'streams.initial.rebalance.delay.ms') return Number(own)
-    if (name === 'streams.num.standby.replicas') {
-      return Math.min(Number(own), config.int('group.streams.max.standby.replicas'))
-    }
-    const dot = name.indexOf('.')
-    const [kind, rest] = [name.slice(0, dot), name.slice(dot + 1)]
-    const low = config.int(`group.${kind}.min.${rest}`)
-    const high = config.int(`group.${kind}.max.${rest}`)
+    if (own === undefined) return config.long(`group.${name}`)
+
+    const { min, max } = boundsOf(name)
+    const low = min === undefined ? -Infinity : config.int(min)
+    const high = max === undefined ? Infinity : config.int(max)
     return Math.min(Math.max(Number(own), low), high)
   }
+}
+
+/** Uses the group's override, or else the broker's `group.<name>`. */
+export function groupListSettings(
+  config: Config,
+  overridesOf: (groupId: string) => ReadonlyMap<string, string>,
+): GroupListSetting {
+  return (groupId, name) => {
+    const own = overridesOf(groupId).get(name)
+    return own === undefined ? config.list(`group.${name}`) : splitList(own)
+  }
+}
+
+/** `name` is a numeric group config. */
+export function boundsOf(name: string): SettingBounds {
+  const bound = (end: string): string => `group.${name.replace('.', `.${end}.`)}`
+  return IRREGULAR_BOUNDS[name] ?? { min: bound('min'), max: bound('max') }
+}
+
+/** Keeps duplicates and empty entries. */
+export function splitList(text: string): readonly string[] {
+  return trimValue(text) === '' ? [] : text.split(',').map(trimValue)
 }
 
 /** Kafka also accepts the class of a built-in assignor, and before 4.0 nothing else. */

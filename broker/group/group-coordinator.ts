@@ -27,7 +27,7 @@ import { describeConsumerGroup } from './consumer/consumer-group-view.ts'
 import type { ConsumerHeartbeat } from './consumer/consumer-groups.ts'
 import { validateHeartbeat } from './consumer/heartbeat-request.ts'
 import type { Group } from './group.ts'
-import type { GroupConfig, GroupSetting } from './group-config.ts'
+import type { GroupConfig, GroupListSetting, GroupSetting } from './group-config.ts'
 import { GroupShard, type TopicChanges } from './group-shard.ts'
 import { describeGroup, describeUnknown, listGroups, undescribed } from './group-views.ts'
 import {
@@ -47,6 +47,7 @@ import type { ShareStates } from './share/share-states-port.ts'
 import { describeStreamsGroup } from './streams/streams-group-view.ts'
 import type { StreamsHeartbeat, StreamsHeartbeatResult } from './streams/streams-heartbeat.ts'
 import { validateStreamsHeartbeat } from './streams/streams-request.ts'
+import { storeDescription, validateDescriptionUpdate } from './streams/topology-description.ts'
 import type { TopicDirectory } from './topic-directory.ts'
 
 /** First JoinGroup version with a rebalance timeout. Older versions use the session timeout. */
@@ -65,6 +66,7 @@ const IMPLICIT_TRANSACTION_VERSION = 5
 export interface GroupCoordinatorOptions extends CoordinatorPorts {
   readonly config: GroupConfig
   readonly settingOf: GroupSetting
+  readonly listSettingOf: GroupListSetting
   readonly topics: TopicDirectory
   /** Partition count of `__consumer_offsets`; 0 until the topic exists. */
   readonly partitionCount: () => number
@@ -107,14 +109,15 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   #shareOffsets: ShareOffsetRequests | null = null
 
   constructor(options: GroupCoordinatorOptions) {
-    const { config, settingOf, topics } = options
+    const { config, settingOf, listSettingOf, topics } = options
     const hashes = new TopicHashes(topics)
     super({
       ...options,
       name: 'group',
       commitTimeoutMs: config.offsetsCommitTimeoutMs,
       loadStepBytes: config.offsetsLoadBufferBytes,
-      createShard: (ports) => new GroupShard(ports, { config, settingOf, topics, hashes }),
+      createShard: (ports) =>
+        new GroupShard(ports, { config, settingOf, listSettingOf, topics, hashes }),
     })
     this.#options = options
     this.#hashes = hashes
@@ -198,7 +201,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     heartbeat: StreamsHeartbeat,
     respond: (result: StreamsHeartbeatResult) => void,
   ): void {
-    const validationError = validateStreamsHeartbeat(heartbeat.request)
+    const validationError = validateStreamsHeartbeat(heartbeat.request, this.#options.config.rules)
     if (validationError !== null) return respond({ response: validationError })
     this.#request<StreamsHeartbeatResult>(heartbeat.request.groupId, {
       run: (shard) => shard.streams.heartbeat(heartbeat),
@@ -209,10 +212,27 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   /** The caller fills in `authorizedOperations`. */
   streamsGroupDescribe(
-    groupIds: readonly string[],
+    { groupIds, includeTopologyDescription }: RequestOf<'StreamsGroupDescribe'>,
     respond: RespondFromGroup<readonly DescribedStreamsGroup[]>,
   ): void {
-    this.#describeEach(groupIds, describeStreamsGroup, respond)
+    this.#describeEach(
+      groupIds,
+      (groupId, group) => describeStreamsGroup(groupId, group, includeTopologyDescription),
+      respond,
+    )
+  }
+
+  updateTopologyDescription(
+    request: RequestOf<'StreamsGroupTopologyDescriptionUpdate'>,
+    respond: RespondFromGroup<ResponseOf<'StreamsGroupTopologyDescriptionUpdate'>>,
+  ): void {
+    const validationError = validateDescriptionUpdate(request, this.#options.config)
+    if (validationError !== null) return respond(validationError)
+    this.#request<Parameters<typeof respond>[0]>(request.groupId, {
+      run: (shard) => ({ records: [], response: storeDescription(shard.groups, request) ?? {} }),
+      onError: (errorCode) => ({ errorCode, errorMessage: errorMessage(errorCode) }),
+      respond,
+    })
   }
 
   syncGroup(

@@ -22,6 +22,7 @@ const NO_TOPICS: TopicDirectory = {
 const WITHOUT_TOPICS: CoordinatorContext = {
   config: DEFAULT_GROUP_CONFIG,
   settingOf: () => 0,
+  listSettingOf: () => [],
   topics: NO_TOPICS,
   hashes: new TopicHashes(NO_TOPICS),
 }

@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { CoordinatorRecord, CoordinatorResult } from '../coordinator/outcome.ts'
 import type { ShardPorts } from '../coordinator/shard.ts'
-import type { GroupConfig, GroupSetting } from './group-config.ts'
+import type { GroupConfig, GroupListSetting, GroupSetting } from './group-config.ts'
 import type { TopicHashes } from './modern/topic-hash.ts'
 import type { CommittedOffset } from './offset-store.ts'
 import type { TopicDirectory } from './topic-directory.ts'
@@ -67,6 +67,7 @@ export interface GroupKind {
 export interface CoordinatorContext {
   readonly config: GroupConfig
   readonly settingOf: GroupSetting
+  readonly listSettingOf: GroupListSetting
   readonly topics: TopicDirectory
   readonly hashes: TopicHashes
 }

@@ -220,7 +220,7 @@ export class Rebalance {
       group.pendingSyncs.add(memberId)
     }
     group.awaitingJoin.clear()
-    if (!this.#options.config.hasSyncDeadline) return
+    if (!this.#options.config.rules.hasSyncDeadline) return
 
     const { groupId, generation, rebalanceTimeoutMs } = group
     this.#options.timers.schedule(syncTimer(groupId), rebalanceTimeoutMs, () =>

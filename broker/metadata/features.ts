@@ -13,6 +13,7 @@ export const TRANSACTION_VERSION = 'transaction.version'
 export const GROUP_VERSION = 'group.version'
 /** Level 1 enables share groups (KIP-932), and level 2 their dead letter queues (KIP-1191). */
 export const SHARE_VERSION = 'share.version'
+export const DEAD_LETTER_LEVEL = 2
 /** Level 1 enables streams groups (KIP-1071). */
 export const STREAMS_VERSION = 'streams.version'
 /** Level 1 enables eligible leader replicas (KIP-966). */

@@ -6,7 +6,12 @@ import { randomUuid } from '../../src/base/uuid.ts'
 import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { alterPartitionApi } from '../../src/wire/messages/56-alter-partition.ts'
-import { groupConfigFrom, groupSettings, type GroupConfig } from '../group/group-config.ts'
+import {
+  groupConfigFrom,
+  groupListSettings,
+  groupSettings,
+  type GroupConfig,
+} from '../group/group-config.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
 import type { TopicChanges } from '../group/group-shard.ts'
 import { topicsOf } from '../group/topic-directory.ts'
@@ -283,13 +288,16 @@ export class BrokerServer {
     const { config, ports, quorum } = this.#options
     const { clock, random, events } = ports
     const { image } = quorum.publisher
+    const overridesOf = (groupId: string): ReadonlyMap<string, string> =>
+      image.configs.of(ResourceType.GROUP, groupId)
     return new GroupCoordinator({
       log: partitionLogAccess(this.replicas, OFFSETS_TOPIC, this.#maxMessageBytes),
       clock,
       random: random.fork('groups'),
       events,
       config: groupConfig,
-      settingOf: groupSettings(config, (groupId) => image.configs.of(ResourceType.GROUP, groupId)),
+      settingOf: groupSettings(config, overridesOf),
+      listSettingOf: groupListSettings(config, overridesOf),
       partitionCount: () => image.topicsByName.get(OFFSETS_TOPIC)?.partitions.size ?? 0,
       verifyTransaction: (partition, producer, done) => {
         this.replicas.verifyTransaction(OFFSETS_TOPIC, partition, producer, done)

@@ -11,22 +11,34 @@ import type { ListenerPlan } from '../config/listener-config.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
+import { DEAD_LETTER_LEVEL, SHARE_VERSION } from '../metadata/features.ts'
 import { SHARE_GROUP_STATE_TOPIC } from '../metadata/topic-name.ts'
 import type { RaftManager } from './raft-manager.ts'
-import type { FetchInput, FetchPartitionResult } from '../replica/fetch/fetch-result.ts'
+import {
+  NO_RECORDS,
+  type FetchInput,
+  type FetchPartitionResult,
+} from '../replica/fetch/fetch-result.ts'
+import { FOLLOWER_READ_VERSION } from '../replica/fetch/fetch-service.ts'
 import { partitionLogAccess } from '../replica/partition-log-access.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
-import type { TopicCreation } from '../api/request-context.ts'
+import { featureLevel } from '../release/release-features.ts'
+import type { AutoTopicCreation } from '../server/topic-creation.ts'
 import { shareCoordinatorConfigFrom } from '../share-coordinator/share-coordinator-config.ts'
 import { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
+import type { DeadLetterSource } from '../share/dead-letter-records.ts'
+import { DEAD_LETTER_TOPIC_CONFIGS } from '../share/dead-letter-topic.ts'
+import { DeadLetterWriter } from '../share/dead-letter-writer.ts'
 import { EndOffsets } from '../share/end-offsets.ts'
-import type { RequestedPartition } from '../share/share-fetch.ts'
+import { leaderFetch, type RequestedPartition } from '../share/share-fetch.ts'
 import { firstTimestamp, type ShareGroupSettings } from '../share/share-group-settings.ts'
 import { ShareLeader } from '../share/share-leader.ts'
 import { StateClient } from '../share/state-client.ts'
 
 /** A ListOffsets version that supports every timestamp that share groups use. */
 const LIST_OFFSETS_VERSION = 10
+/** The size of one read of the records that a dead letter queue copies. */
+const COPY_READ_BYTES = 64 * 1024
 
 export interface ShareServicesOptions {
   readonly nodeId: number
@@ -35,7 +47,7 @@ export interface ShareServicesOptions {
   readonly ports: NodePorts
   readonly quorum: RaftManager
   readonly replicas: ReplicaManager
-  readonly topicCreation: TopicCreation
+  readonly topicCreation: AutoTopicCreation
   /** The size limit of the coordinator's batches. */
   readonly maxMessageBytes: number
 }
@@ -50,6 +62,7 @@ export class ShareServices {
   /** Used to compute share group lag. */
   readonly endOffsets: EndOffsets
   readonly leader: ShareLeader
+  readonly #deadLetters: DeadLetterWriter
   readonly #options: ShareServicesOptions
 
   constructor(options: ShareServicesOptions) {
@@ -63,6 +76,7 @@ export class ShareServices {
       requestTimeoutMs: options.config.int('request.timeout.ms'),
       leaderOf: (topic, partition) => this.#leaderOf(topic, partition),
     })
+    this.#deadLetters = this.#createDeadLetterWriter()
     this.leader = this.#createLeader()
   }
 
@@ -72,6 +86,7 @@ export class ShareServices {
   }
 
   close(): void {
+    this.#deadLetters.close()
     this.leader.close()
     this.stateClient.close()
     this.endOffsets.close()
@@ -131,11 +146,38 @@ export class ShareServices {
     return listener === undefined ? null : { host: listener.host, port: listener.port }
   }
 
+  #createDeadLetterWriter(): DeadLetterWriter {
+    const { nodeId, config, ports, quorum, topicCreation } = this.#options
+    return new DeadLetterWriter({
+      ports,
+      clientId: `broker-${nodeId}-dead-letters`,
+      config,
+      image: quorum.publisher.image,
+      settingsOf: (groupId) => this.#settingsOf(groupId),
+      leaderOf: (topic, partition) => this.#leaderOf(topic, partition),
+      read: (source, offset) => this.#readBatches(source, offset),
+      createTopic: (name, done) => {
+        const defaults = { numPartitions: -1, replicationFactor: -1 }
+        const topic = { name, ...defaults, configs: DEAD_LETTER_TOPIC_CONFIGS }
+        topicCreation.create(topic, (failure) => done(failure?.message ?? null))
+      },
+    })
+  }
+
+  #readBatches({ topic, topicId, partition }: DeadLetterSource, fetchOffset: Offset): Buffer {
+    const client = { clientId: null, listenerName: '', maxBytes: COPY_READ_BYTES }
+    const input = leaderFetch(client, [{ topic, topicId, partition, fetchOffset }], false)
+    // The leader may have changed while the records' state was being persisted.
+    const [read] = readNow(this.#options.replicas, { ...input, version: FOLLOWER_READ_VERSION })
+    return read?.records ?? NO_RECORDS
+  }
+
   #createLeader(): ShareLeader {
     const { config, ports, replicas } = this.#options
     return new ShareLeader({
       clock: ports.clock,
       persister: this.stateClient,
+      deadLetters: this.#deadLetters,
       settingsOf: (groupId) => this.#settingsOf(groupId),
       leadership: (topic, index) => {
         const partition = replicas.partition(topic, index)
@@ -153,8 +195,9 @@ export class ShareServices {
 
   #settingsOf(groupId: string): ShareGroupSettings {
     const { config, quorum } = this.#options
-    const { configs } = quorum.publisher.image
-    const own = (id: string): ReadonlyMap<string, string> => configs.of(ResourceType.GROUP, id)
+    const { image } = quorum.publisher
+    const own = (id: string): ReadonlyMap<string, string> =>
+      image.configs.of(ResourceType.GROUP, id)
     const settingOf = groupSettings(config, own)
     const text = (name: string): string =>
       trimValue(own(groupId).get(name) ?? String(groupConfigDef.keys.get(name)?.defaultValue))
@@ -165,6 +208,13 @@ export class ShareServices {
       mayRenew: () => text('share.renew.acknowledge.enable').toLowerCase() === 'true',
       isCommittedOnly: () => text('share.isolation.level') === 'read_committed',
       autoOffsetReset: () => text('share.auto.offset.reset'),
+      deadLetterTopic: () => {
+        const name = text('errors.deadletterqueue.topic.name')
+        const isOn = name !== '' && featureLevel(config, image, SHARE_VERSION) >= DEAD_LETTER_LEVEL
+        return isOn ? name : null
+      },
+      copiesDeadLetters: () =>
+        text('errors.deadletterqueue.copy.record.enable').toLowerCase() === 'true',
     }
   }
 

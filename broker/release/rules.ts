@@ -67,6 +67,18 @@ const RULES_SINCE = {
   settlesEmptyGroups: '4.4',
   /** A static member may rejoin a consumer group that is full. */
   readmitsStaticMembers: '4.4',
+  /** A consumer group rebalances when its members come to prefer another server-side assignor. */
+  rebalancesOnAssignorChange: '4.4',
+  /** A malformed subscription in a JoinGroup request is no longer an UNKNOWN_SERVER_ERROR. */
+  rejectsMalformedSubscriptions: '4.4',
+  /** A share group consumes a partition that is added to one of its topics from offset 0. */
+  consumesAddedSharePartitions: '4.4',
+  /** The share coordinator rejects negative epochs, and never lowers a partition's progress. */
+  validatesShareState: '4.4',
+  /** Streams groups accept static members, task offsets and warm-up tasks. */
+  acceptsStaticStreamsMembers: '4.4',
+  /** Streams tasks are assigned by what members have now, and change roles without a gap. */
+  reusesStreamsTaskState: '4.4',
 } as const satisfies Record<string, ReleaseName>
 
 export type Rules = Readonly<Record<keyof typeof RULES_SINCE, boolean>>

@@ -1,4 +1,5 @@
 import type { Config } from '../../src/base/config-def.ts'
+import { releaseOf } from '../release/release.ts'
 
 export interface ShareCoordinatorConfig {
   /** share.coordinator.snapshot.update.records.per.snapshot */
@@ -11,6 +12,8 @@ export interface ShareCoordinatorConfig {
   readonly pruneIntervalMs: number
   /** share.coordinator.cold.partition.snapshot.interval.ms */
   readonly coldSnapshotIntervalMs: number
+  /** The release's rule of the same name. */
+  readonly validatesShareState: boolean
 }
 
 export const DEFAULT_SHARE_COORDINATOR_CONFIG: ShareCoordinatorConfig = {
@@ -19,6 +22,7 @@ export const DEFAULT_SHARE_COORDINATOR_CONFIG: ShareCoordinatorConfig = {
   loadBufferBytes: 5_242_880,
   pruneIntervalMs: 300_000,
   coldSnapshotIntervalMs: 300_000,
+  validatesShareState: true,
 }
 
 export function shareCoordinatorConfigFrom(config: Config): ShareCoordinatorConfig {
@@ -28,5 +32,6 @@ export function shareCoordinatorConfigFrom(config: Config): ShareCoordinatorConf
     loadBufferBytes: config.int('share.coordinator.load.buffer.size'),
     pruneIntervalMs: config.int('share.coordinator.state.topic.prune.interval.ms'),
     coldSnapshotIntervalMs: config.int('share.coordinator.cold.partition.snapshot.interval.ms'),
+    validatesShareState: releaseOf(config).rules.validatesShareState,
   }
 }

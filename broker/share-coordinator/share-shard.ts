@@ -110,7 +110,10 @@ export class ShareShard implements CoordinatorShard {
   ): CoordinatorResult<ShareError> {
     const before = this.#stateOf(key)
     const problem =
-      validateKey(key) ?? this.#stateFence(before, request.stateEpoch) ?? this.#unknown(key)
+      validateKey(key) ??
+      this.#validateEpoch('state', request.stateEpoch) ??
+      this.#stateFence(before, request.stateEpoch) ??
+      this.#unknown(key)
     if (problem !== null) return withoutRecords(problem)
     const value = initialSnapshot(before, request, this.#options.ports.clock.wallMs())
     return { records: [snapshotRecord(key, value)], response: NO_ERROR }
@@ -121,6 +124,7 @@ export class ShareShard implements CoordinatorShard {
     const state = this.#stateOf(key)
     const problem =
       validateKey(key) ??
+      this.#validateEpoch('leader', leaderEpoch) ??
       (state === undefined
         ? invalid('Read operation on uninitialized share partition not allowed.')
         : leaderFence(state, leaderEpoch)) ??
@@ -141,6 +145,8 @@ export class ShareShard implements CoordinatorShard {
     const state = this.#stateOf(key)
     const problem =
       validateKey(key) ??
+      this.#validateEpoch('leader', change.leaderEpoch) ??
+      this.#validateEpoch('state', stateEpoch) ??
       (state === undefined
         ? invalid('Write operation on uninitialized share partition not allowed.')
         : leaderFence(state, change.leaderEpoch)) ??
@@ -148,8 +154,9 @@ export class ShareShard implements CoordinatorShard {
       this.#unknown(key)
     if (problem !== null || state === undefined) return withoutRecords(problem ?? NO_ERROR)
     const { leaderEpoch } = state
+    const clamp = this.#options.config.validatesShareState ? clampProgress : clampStartOffset
     return {
-      records: [this.#recordOf(key, state, { ...clampStartOffset(state, change), leaderEpoch })],
+      records: [this.#recordOf(key, state, { ...clamp(state, change), leaderEpoch })],
       response: NO_ERROR,
     }
   }
@@ -236,6 +243,11 @@ export class ShareShard implements CoordinatorShard {
     return this.#entries.get(nameOf(key))?.state
   }
 
+  #validateEpoch(kind: 'leader' | 'state', epoch: number): ShareError | null {
+    const isInvalid = epoch < 0 && this.#options.config.validatesShareState
+    return isInvalid ? invalid(`The ${kind} epoch cannot be a negative number.`) : null
+  }
+
   #stateFence(state: ShareState | undefined, stateEpoch: number): ShareError | null {
     const isFenced =
       stateEpoch !== UNKNOWN && state !== undefined && state.fence.stateEpoch > stateEpoch
@@ -257,6 +269,15 @@ function clampStartOffset(state: ShareState, change: ShareChange): ShareChange {
   const { startOffset, deliveryCompleteCount } = state
   const isLate = change.startOffset !== UNKNOWN && change.startOffset < startOffset
   return isLate ? { ...change, startOffset, deliveryCompleteCount } : change
+}
+
+/** Also keeps a delayed request from lowering the count of complete records. */
+function clampProgress(state: ShareState, change: ShareChange): ShareChange {
+  if (change.startOffset > state.startOffset) return change
+
+  const reported = change.startOffset === state.startOffset ? change.deliveryCompleteCount : UNKNOWN
+  const deliveryCompleteCount = Math.max(state.deliveryCompleteCount, reported)
+  return { ...change, startOffset: state.startOffset, deliveryCompleteCount }
 }
 
 const NO_ERROR: ShareError = { errorCode: ErrorCode.NONE, errorMessage: null }

@@ -1,7 +1,7 @@
 import type { Offset } from '../../src/base/ids.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { DeliveryState, type StateBatch } from '../../src/wire/share-state.ts'
-import type { Delivery } from './delivery.ts'
+import type { Delivery, DeliveryRules } from './delivery.ts'
 import type { InFlightBatch } from './in-flight-batch.ts'
 import type { ShareWindow } from './share-window.ts'
 
@@ -12,7 +12,7 @@ const STATE_BY_TYPE: ReadonlyMap<number, DeliveryState> = new Map([
   [0, DeliveryState.ARCHIVED],
   [1, DeliveryState.ACKNOWLEDGED],
   [2, DeliveryState.AVAILABLE],
-  [3, DeliveryState.ARCHIVED],
+  [3, DeliveryState.ARCHIVING],
 ])
 
 export interface Acknowledgement {
@@ -22,9 +22,8 @@ export interface Acknowledgement {
   readonly acknowledgeTypes: readonly number[]
 }
 
-export interface AcknowledgeRules {
+export interface AcknowledgeRules extends DeliveryRules {
   readonly memberId: string
-  readonly countLimit: number
   /** share.renew.acknowledge.enable */
   readonly mayRenew: boolean
   /** The new expiry time of renewed locks. */
@@ -101,7 +100,7 @@ function applyTo(
         delivery.renew(rules.lockedUntilMs)
         continue
       }
-      delivery.change(STATE_BY_TYPE.get(type) ?? DeliveryState.ARCHIVED, rules.countLimit)
+      delivery.change(STATE_BY_TYPE.get(type) ?? DeliveryState.ARCHIVED, rules)
       changes.push(stateOf(range.firstOffset, range.lastOffset, delivery))
     }
   }

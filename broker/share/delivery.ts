@@ -4,6 +4,13 @@ import { DeliveryState, isFinalState } from '../../src/wire/share-state.ts'
 const NO_MEMBER_ID = ''
 const NEVER_MS = Infinity
 
+/** The group settings that decide how a delivery ends. */
+export interface DeliveryRules {
+  /** share.delivery.count.limit */
+  readonly countLimit: number
+  readonly hasDeadLetterQueue: boolean
+}
+
 /** The state to restore if a change cannot be persisted. */
 interface RollbackState {
   readonly state: DeliveryState
@@ -18,6 +25,9 @@ interface RollbackState {
  *      ACQUIRED -> AVAILABLE               release or lock expiry; ARCHIVED at the delivery limit
  *      any -> ARCHIVED                     the records are no longer in the log
  *
+ * With a dead letter queue, rejected records and those at the limit are ARCHIVING until they have
+ * been written to it.
+ *
  * An acknowledgement applies immediately. It is settled once persisted, or undone if that fails.
  */
 export class Delivery {
@@ -27,6 +37,7 @@ export class Delivery {
   #lockedUntilMs: number
   #before: RollbackState | null = null
   #isTerminal = false
+  #isRejected: boolean | null = null
 
   constructor(
     state: DeliveryState,
@@ -58,6 +69,11 @@ export class Delivery {
     return this.#lockedUntilMs
   }
 
+  /** Why ARCHIVING records are archived. The cause is not persisted, so a new leader infers it. */
+  isRejected(countLimit: number): boolean {
+    return this.#isRejected ?? this.#count < countLimit
+  }
+
   /** True while a change is waiting to be persisted. */
   get isUnsettled(): boolean {
     return this.#before !== null
@@ -76,6 +92,7 @@ export class Delivery {
     const copy = new Delivery(this.#state, this.#count, owner)
     copy.#before = this.#before
     copy.#isTerminal = this.#isTerminal
+    copy.#isRejected = this.#isRejected
     return copy
   }
 
@@ -93,12 +110,11 @@ export class Delivery {
   }
 
   /** Applies a provisional change. The lock stays until `settle` or `undo`. */
-  change(target: DeliveryState, countLimit: number): void {
+  change(target: DeliveryState, rules: DeliveryRules): void {
     assert(this.#state === DeliveryState.ACQUIRED, 'Only acquired records can be acknowledged')
     assert(!this.isUnsettled, 'The previous change must be settled first')
     this.#before = { state: this.#state, memberId: this.#memberId }
-    this.#state = this.#allowed(target, countLimit)
-    this.#memberId = NO_MEMBER_ID
+    this.#end(target, rules)
   }
 
   settle(): void {
@@ -108,13 +124,13 @@ export class Delivery {
   }
 
   /** Rolls back a change. The member keeps the records unless its lock has expired meanwhile. */
-  undo(nowMs: number, countLimit: number): void {
+  undo(nowMs: number, rules: DeliveryRules): void {
     const before = this.#before
     if (before === null) return
     this.#before = null
     if (this.#isTerminal) return
     if (this.#lockedUntilMs <= nowMs) {
-      this.#state = this.#allowed(DeliveryState.AVAILABLE, countLimit)
+      this.#end(DeliveryState.AVAILABLE, rules)
       this.#lockedUntilMs = NEVER_MS
       return
     }
@@ -123,15 +139,14 @@ export class Delivery {
   }
 
   /** Releases an expired lock, without rollback. Returns false if there is nothing to release. */
-  expire(target: DeliveryState, countLimit: number): boolean {
+  expire(rules: DeliveryRules): boolean {
     if (this.#state !== DeliveryState.ACQUIRED || this.isUnsettled) return false
-    this.#state = this.#allowed(target, countLimit)
-    this.#memberId = NO_MEMBER_ID
+    this.#end(DeliveryState.AVAILABLE, rules)
     this.#lockedUntilMs = NEVER_MS
     return true
   }
 
-  /** Archives deleted or aborted records. A later `undo` does not restore them. */
+  /** Archives deleted, aborted or ARCHIVING records. A later `undo` does not restore them. */
   archive(): void {
     this.#isTerminal = true
     this.#state = DeliveryState.ARCHIVED
@@ -139,8 +154,12 @@ export class Delivery {
     this.#lockedUntilMs = NEVER_MS
   }
 
-  #allowed(target: DeliveryState, countLimit: number): DeliveryState {
+  /** A target of ARCHIVING is a rejection. */
+  #end(target: DeliveryState, { countLimit, hasDeadLetterQueue }: DeliveryRules): void {
     const isLast = target === DeliveryState.AVAILABLE && this.#count >= countLimit
-    return isLast ? DeliveryState.ARCHIVED : target
+    const archived = hasDeadLetterQueue ? DeliveryState.ARCHIVING : DeliveryState.ARCHIVED
+    this.#isRejected = target === DeliveryState.ARCHIVING
+    this.#state = isLast || this.#isRejected ? archived : target
+    this.#memberId = NO_MEMBER_ID
   }
 }

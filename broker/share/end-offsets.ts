@@ -1,9 +1,9 @@
 import type { Offset } from '../../src/base/ids.ts'
-import { SwitchableConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
+import { BrokerConnections } from './broker-connections.ts'
 
 const VERSION = 10
 const CONSUMER = -1
@@ -21,23 +21,21 @@ export interface EndOffsetsOptions {
 /** Fetches end offsets from partition leaders with ListOffsets. */
 export class EndOffsets {
   readonly #options: EndOffsetsOptions
-  readonly #connections = new Map<string, SwitchableConnection>()
+  readonly #connections: BrokerConnections
 
   constructor(options: EndOffsetsOptions) {
     this.#options = options
+    this.#connections = new BrokerConnections(options)
   }
 
   /** Calls `done` once. An unreachable leader is an error, and there are no retries. */
   fetch(topic: string, partition: number, done: (error: ErrorCode, offset: Offset) => void): void {
     const address = this.#options.leaderOf(topic, partition)
     if (address === null) return done(ErrorCode.LEADER_NOT_AVAILABLE, -1)
-    const name = `${address.host}:${address.port}`
-    const connection = this.#connections.get(name) ?? new SwitchableConnection(this.#options)
-    this.#connections.set(name, connection)
     const requested = { partitionIndex: partition, currentLeaderEpoch: -1, timestamp: LATEST }
     const body = { replicaId: CONSUMER, topics: [{ name: topic, partitions: [requested] }] }
     const { requestTimeoutMs } = this.#options
-    connection
+    this.#connections
       .to(address)
       ?.request(listOffsetsApi, VERSION, body, requestTimeoutMs, (error, response) => {
         const found = response?.topics[0]?.partitions[0]
@@ -47,6 +45,6 @@ export class EndOffsets {
   }
 
   close(): void {
-    for (const connection of this.#connections.values()) connection.close()
+    this.#connections.close()
   }
 }

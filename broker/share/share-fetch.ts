@@ -1,3 +1,4 @@
+import type { Offset } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { FetchEntry, FetchInput, FetchPartitionResult } from '../replica/fetch/fetch-result.ts'
@@ -96,35 +97,14 @@ export class ShareFetch implements DelayedOperation {
     respond(results)
   }
 
-  /** Reads each partition that can deliver records, dividing `maxBytes` evenly. */
+  /** Reads each partition that can deliver records. */
   #read(): readonly FetchPartitionResult[] {
     const { input, partitions, isCommittedOnly, read } = this.#options
     const open = partitions.flatMap(({ requested, share, problem }) => {
       const fetchOffset = problem === null ? (share?.fetchOffset ?? null) : null
-      return fetchOffset === null ? [] : [{ requested, fetchOffset }]
+      return fetchOffset === null ? [] : [{ ...requested, fetchOffset }]
     })
-    if (open.length === 0) return []
-    const maxBytes = Math.floor(input.maxBytes / open.length)
-    return read({
-      replicaId: CONSUMER,
-      replicaEpoch: -1,
-      maxWaitMs: 0,
-      minBytes: 0,
-      maxBytes: input.maxBytes,
-      isolationLevel: isCommittedOnly ? READ_COMMITTED : 0,
-      version: LEADER_ONLY_VERSION,
-      clientId: input.clientId,
-      rackId: '',
-      listenerName: input.listenerName,
-      entries: open.map(({ requested, fetchOffset }): FetchEntry => ({
-        ...requested,
-        currentLeaderEpoch: -1,
-        fetchOffset,
-        lastFetchedEpoch: -1,
-        logStartOffset: -1,
-        maxBytes,
-      })),
-    })
+    return open.length === 0 ? [] : read(leaderFetch(input, open, isCommittedOnly))
   }
 
   #acquire(read: FetchPartitionResult, maxRecords: number): ShareFetchResult {
@@ -157,5 +137,33 @@ export class ShareFetch implements DelayedOperation {
       records: slice(read.records, fetched, acquired),
       acquired,
     }
+  }
+}
+
+/** A consumer's fetch from this leader that does not wait, and divides `maxBytes` evenly. */
+export function leaderFetch(
+  input: Pick<ShareFetchInput, 'clientId' | 'listenerName' | 'maxBytes'>,
+  partitions: readonly (RequestedPartition & { readonly fetchOffset: Offset })[],
+  isCommittedOnly: boolean,
+): FetchInput {
+  const maxBytes = Math.floor(input.maxBytes / partitions.length)
+  return {
+    replicaId: CONSUMER,
+    replicaEpoch: -1,
+    maxWaitMs: 0,
+    minBytes: 0,
+    maxBytes: input.maxBytes,
+    isolationLevel: isCommittedOnly ? READ_COMMITTED : 0,
+    version: LEADER_ONLY_VERSION,
+    clientId: input.clientId,
+    rackId: '',
+    listenerName: input.listenerName,
+    entries: partitions.map((partition): FetchEntry => ({
+      ...partition,
+      currentLeaderEpoch: -1,
+      lastFetchedEpoch: -1,
+      logStartOffset: -1,
+      maxBytes,
+    })),
   }
 }

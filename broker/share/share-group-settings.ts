@@ -14,6 +14,10 @@ export interface ShareGroupSettings {
   isCommittedOnly(): boolean
   /** share.auto.offset.reset: `latest`, `earliest` or `by_duration:PnDTnHnMn.nS`. */
   autoOffsetReset(): string
+  /** errors.deadletterqueue.topic.name; null if it is empty or share.version is below 2. */
+  deadLetterTopic(): string | null
+  /** errors.deadletterqueue.copy.record.enable */
+  copiesDeadLetters(): boolean
 }
 
 /** The special ListOffsets timestamps. */

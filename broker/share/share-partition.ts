@@ -1,10 +1,12 @@
-import { assert } from '../../src/base/assert.ts'
+import { assert, present } from '../../src/base/assert.ts'
 import type { LeaderEpoch, Offset, ProducerId } from '../../src/base/ids.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import { DeliveryState, type StateBatch } from '../../src/wire/share-state.ts'
 import { acknowledge, stateOf, type Acknowledgement, type ShareProblem } from './acknowledgement.ts'
 import { acquire, withoutAborted, type AcquireRequest, type AcquiredRange } from './acquisition.ts'
+import type { DeadLetter } from './dead-letter-records.ts'
+import type { Delivery, DeliveryRules } from './delivery.ts'
 import type { SharePartitionId, StatePersister } from './persister.ts'
 import type { ShareGroupSettings } from './share-group-settings.ts'
 import { ShareWindow } from './share-window.ts'
@@ -19,6 +21,8 @@ export interface SharePartitionOptions {
   readonly settings: ShareGroupSettings
   /** The start offset according to share.auto.offset.reset; null if it is not available yet. */
   readonly initialOffset: () => Offset | null
+  /** Calls `done` once the records have been written to the dead letter queue, or dropped. */
+  readonly writeDeadLetters: (letters: readonly DeadLetter[], done: () => void) => void
   /** Called when records or locks may have become available. */
   readonly onChange: () => void
 }
@@ -70,6 +74,7 @@ export class SharePartition {
       this.#stateEpoch = state.stateEpoch
       this.#window = new ShareWindow(startOffset, state.batches)
       done(null)
+      this.#finishArchiving(state.batches)
     })
   }
 
@@ -111,8 +116,8 @@ export class SharePartition {
     const { clock, settings } = this.#options
     const lockedUntilMs = clock.monoMs() + settings.recordLockMs()
     const { changes, problem } = acknowledge(window, batches, {
+      ...this.#rules(),
       memberId,
-      countLimit: settings.deliveryCountLimit(),
       mayRenew: settings.mayRenew(),
       lockedUntilMs,
     })
@@ -126,7 +131,7 @@ export class SharePartition {
   release(memberId: string, done: ShareDone): void {
     const { window } = this
     if (window === null) return done(problemOf(ErrorCode.NOT_LEADER_OR_FOLLOWER))
-    const countLimit = this.#options.settings.deliveryCountLimit()
+    const rules = this.#rules()
     const changes = window.records
       .rangesIn(
         window.startOffset,
@@ -134,7 +139,7 @@ export class SharePartition {
         (delivery) => delivery.state === DeliveryState.ACQUIRED && delivery.memberId === memberId,
       )
       .map(({ firstOffset, lastOffset, delivery }) => {
-        delivery.change(DeliveryState.AVAILABLE, countLimit)
+        delivery.change(DeliveryState.AVAILABLE, rules)
         return stateOf(firstOffset, lastOffset, delivery)
       })
     this.#persist(changes, done)
@@ -156,7 +161,7 @@ export class SharePartition {
   }
 
   #write(batches: readonly StateBatch[], done: ShareDone): void {
-    const { window } = this
+    const window = this.#window
     assert(window !== null, 'A share partition must be loaded before it is persisted')
     const { startOffset, completeCount } = window
     const { id, leaderEpoch } = this
@@ -182,18 +187,67 @@ export class SharePartition {
     }
     window?.noteAvailable()
     window?.advance()
+    this.#finishArchiving(changes)
   }
 
   #undo(changes: readonly StateBatch[]): void {
-    const { clock, settings } = this.#options
-    const nowMs = clock.monoMs()
-    const countLimit = settings.deliveryCountLimit()
-    for (const { firstOffset, lastOffset } of changes) {
-      for (const { delivery } of this.#window?.records.rangesIn(firstOffset, lastOffset) ?? []) {
-        delivery.undo(nowMs, countLimit)
-      }
-    }
+    const nowMs = this.#options.clock.monoMs()
+    const rules = this.#rules()
+    const undone = changes
+      .flatMap(
+        ({ firstOffset, lastOffset }) =>
+          this.#window?.records.rangesIn(firstOffset, lastOffset) ?? [],
+      )
+      .map(({ firstOffset, lastOffset, delivery }) => {
+        delivery.undo(nowMs, rules)
+        return stateOf(firstOffset, lastOffset, delivery)
+      })
     this.#window?.noteAvailable()
+    // A lock that has expired meanwhile may have ended the last delivery.
+    if (!this.#isFenced) this.#finishArchiving(undone)
+  }
+
+  /**
+   * Writes the ARCHIVING batches to the dead letter queue, and then archives them. A
+   * leader that loads that state does the same, so a record can be written twice. This continues
+   * after fencing, because a share partition is also dropped when its last member disconnects.
+   */
+  #finishArchiving(batches: readonly StateBatch[]): void {
+    const window = present(this.#window, 'a loaded share partition')
+    const archiving = batches
+      .filter(({ deliveryState }) => deliveryState === DeliveryState.ARCHIVING)
+      .flatMap(({ firstOffset, lastOffset }) =>
+        window.records.rangesIn(firstOffset, lastOffset, isArchiving),
+      )
+    if (archiving.length === 0) return
+
+    const { settings, writeDeadLetters, onChange } = this.#options
+    const countLimit = settings.deliveryCountLimit()
+    const letters = archiving.flatMap(({ firstOffset, lastOffset, delivery }) =>
+      Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => ({
+        offset: firstOffset + index,
+        deliveryCount: delivery.count,
+        isRejected: delivery.isRejected(countLimit),
+      })),
+    )
+    writeDeadLetters(letters, () => {
+      const archived = archiving.map(({ firstOffset, lastOffset, delivery }) => {
+        window.archive(firstOffset, lastOffset, isArchiving)
+        const deliveryState = DeliveryState.ARCHIVED
+        return { ...stateOf(firstOffset, lastOffset, delivery), deliveryState }
+      })
+      // If this write fails, the next one persists a start offset that has moved on.
+      this.#write(archived, () => {
+        window.advance()
+        onChange()
+      })
+    })
+  }
+
+  #rules(): DeliveryRules {
+    const { settings } = this.#options
+    const hasDeadLetterQueue = settings.deadLetterTopic() !== null
+    return { countLimit: settings.deliveryCountLimit(), hasDeadLetterQueue }
   }
 
   /** A single timer covers all locks and fires at the earliest expiry. */
@@ -213,15 +267,15 @@ export class SharePartition {
   #expireLocks(): void {
     const { window } = this
     if (window === null) return
-    const { clock, settings, onChange } = this.#options
+    const { clock, onChange } = this.#options
     const nowMs = clock.monoMs()
-    const countLimit = settings.deliveryCountLimit()
+    const rules = this.#rules()
     const changes: StateBatch[] = []
     let nextMs = Infinity
     for (const range of window.records.rangesIn(window.startOffset, window.endOffset)) {
       const { delivery, firstOffset, lastOffset } = range
       if (delivery.lockedUntilMs > nowMs) nextMs = Math.min(nextMs, delivery.lockedUntilMs)
-      else if (delivery.expire(DeliveryState.AVAILABLE, countLimit)) {
+      else if (delivery.expire(rules)) {
         changes.push(stateOf(firstOffset, lastOffset, delivery))
       }
     }
@@ -231,10 +285,15 @@ export class SharePartition {
     // A failed write needs no rollback, because a new leader starts without locks anyway.
     this.#write(changes, () => {
       window.advance()
+      this.#finishArchiving(changes)
       onChange()
     })
     onChange()
   }
+}
+
+function isArchiving({ state }: Delivery): boolean {
+  return state === DeliveryState.ARCHIVING
 }
 
 export function problemOf(error: ErrorCode): ShareProblem {

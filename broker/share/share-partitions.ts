@@ -6,6 +6,7 @@ import { sharePartitionKey } from '../../src/wire/share-state.ts'
 import type { FetchInput, FetchPartitionResult } from '../replica/fetch/fetch-result.ts'
 import { Purgatory } from '../replica/purgatory.ts'
 import type { Acknowledgement, ShareProblem } from './acknowledgement.ts'
+import type { DeadLetterWriter } from './dead-letter-writer.ts'
 import type { SharePartitionId, StatePersister } from './persister.ts'
 import {
   ShareFetch,
@@ -28,6 +29,7 @@ export interface LedPartition {
 export interface SharePartitionsOptions {
   readonly clock: Clock
   readonly persister: StatePersister
+  readonly deadLetters: DeadLetterWriter
   readonly settingsOf: (groupId: string) => ShareGroupSettings
   readonly leadership: (topic: string, partition: number) => LedPartition
   /** The start offset according to share.auto.offset.reset; null if it is not available yet. */
@@ -150,7 +152,7 @@ export class SharePartitions {
     requested: RequestedPartition,
     leaderEpoch: LeaderEpoch,
   ): SharePartition {
-    const { clock, persister, settingsOf, initialOffset } = this.#options
+    const { clock, persister, deadLetters, settingsOf, initialOffset } = this.#options
     const settings = settingsOf(id.groupId)
     const key = keyOf(id)
     const share = new SharePartition({
@@ -160,6 +162,8 @@ export class SharePartitions {
       persister,
       settings,
       initialOffset: () => initialOffset(requested, settings.autoOffsetReset()),
+      writeDeadLetters: (letters, done) =>
+        deadLetters.write({ ...id, topic: requested.topic }, letters, done),
       onChange: () => this.#purgatory.check(key),
     })
     this.#entries.set(key, { share, topic: requested.topic, isLoading: true })

@@ -1,6 +1,5 @@
 import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import type { Offset } from '../../src/base/ids.ts'
-import { SwitchableConnection, type ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
@@ -11,6 +10,7 @@ import { deleteShareGroupStateApi } from '../../src/wire/messages/86-delete-shar
 import { readShareGroupStateSummaryApi } from '../../src/wire/messages/87-read-share-group-state-summary.ts'
 import type { Api } from '../../src/wire/schema.ts'
 import { sharePartitionKey, type StateBatch } from '../../src/wire/share-state.ts'
+import { BrokerConnections } from './broker-connections.ts'
 import {
   toMemberError,
   type PersistedChange,
@@ -86,7 +86,7 @@ interface Task {
  */
 export class StateClient implements StatePersister {
   readonly #options: StateClientOptions
-  readonly #connections = new Map<string, SwitchableConnection>()
+  readonly #connections: BrokerConnections
   /** One queue per share partition. Its head is in flight or waiting for a retry. */
   readonly #queues = new Map<string, Task[]>()
   #ready: Task[] = []
@@ -95,6 +95,7 @@ export class StateClient implements StatePersister {
 
   constructor(options: StateClientOptions) {
     this.#options = options
+    this.#connections = new BrokerConnections(options)
   }
 
   read(...[id, leaderEpoch, done]: Parameters<StatePersister['read']>): void {
@@ -139,7 +140,7 @@ export class StateClient implements StatePersister {
     const waiting = [...this.#queues.values()].flat()
     this.#queues.clear()
     this.#ready = []
-    for (const connection of this.#connections.values()) connection.close()
+    this.#connections.close()
     for (const task of waiting) task.done(unavailable(task))
   }
 
@@ -174,7 +175,7 @@ export class StateClient implements StatePersister {
 
   #request(address: Address, tasks: readonly Task[]): void {
     const [first] = tasks
-    const connection = this.#connectionTo(address)
+    const connection = this.#connections.to(address)
     if (first === undefined || connection === null) return
     const { api, version } = STATE_REQUESTS[first.name] as StateApi<object>
     const body = { groupId: first.id.groupId, topics: topicsOf(tasks) }
@@ -208,13 +209,6 @@ export class StateClient implements StatePersister {
     if (next === undefined) this.#queues.delete(task.key)
     else this.#send(next)
     task.done(result)
-  }
-
-  #connectionTo(address: Address): ClientConnection | null {
-    const name = `${address.host}:${address.port}`
-    const connection = this.#connections.get(name) ?? new SwitchableConnection(this.#options)
-    this.#connections.set(name, connection)
-    return connection.to(address)
   }
 
   #later(fn: () => void): void {

@@ -58,6 +58,10 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       group.share.min.record.lock.duration.ms group.share.min.session.timeout.ms
       group.share.partition.max.record.locks group.share.record.lock.duration.ms
       group.share.session.timeout.ms group.streams.assignment.interval.ms
+      errors.deadletterqueue.auto.create.topics.enable errors.deadletterqueue.topic.name.prefix
+      group.streams.acceptable.recovery.lag group.streams.max.warmup.replicas
+      group.streams.min.task.offset.interval.ms group.streams.task.offset.interval.ms
+      group.streams.rack.aware.assignment.tags group.streams.num.warmup.replicas
       group.streams.heartbeat.interval.ms group.streams.initial.rebalance.delay.ms
       group.streams.max.assignment.interval.ms group.streams.max.heartbeat.interval.ms
       group.streams.max.session.timeout.ms group.streams.max.size group.streams.max.standby.replicas
@@ -135,6 +139,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     names: `
       cleanup.policy compression.gzip.level compression.lz4.level compression.type
       compression.zstd.level delete.retention.ms file.delete.delay.ms flush.messages flush.ms
+      errors.deadletterqueue.group.enable
       follower.replication.throttled.replicas index.interval.bytes internal.segment.bytes
       leader.replication.throttled.replicas max.compaction.lag.ms max.decompressed.message.bytes
       max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms
@@ -147,10 +152,12 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     support: 'implemented',
     names: `
       consumer.assignment.interval.ms consumer.heartbeat.interval.ms consumer.session.timeout.ms
+      errors.deadletterqueue.copy.record.enable errors.deadletterqueue.topic.name
       share.assignment.interval.ms share.auto.offset.reset share.delivery.count.limit
       share.heartbeat.interval.ms share.isolation.level share.partition.max.record.locks
       share.record.lock.duration.ms share.renew.acknowledge.enable share.session.timeout.ms
-      streams.assignment.interval.ms streams.heartbeat.interval.ms
+      streams.acceptable.recovery.lag streams.assignment.interval.ms streams.heartbeat.interval.ms
+      streams.num.warmup.replicas streams.rack.aware.assignment.tags streams.task.offset.interval.ms
       streams.initial.rebalance.delay.ms streams.num.standby.replicas streams.session.timeout.ms`,
   },
   {
@@ -325,7 +332,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     reason: 'Java plugins cannot be loaded; the built-in implementation is used.',
     names: `
       client.quota.callback.class group.share.assignors group.share.persister.class.name
-      group.streams.assignors group.streams.topology.description.plugin.class`,
+      group.share.dlq.manager.class.name group.streams.assignors`,
   },
   {
     scopes: ['broker', 'worker'],
@@ -358,32 +365,16 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     scopes: ['broker'],
     support: 'unsupported',
     reason:
-      'As in Kafka 4.3, streams groups have one assignor, without warm-up tasks or rack awareness.',
-    names: `
-      group.streams.acceptable.recovery.lag group.streams.max.warmup.replicas
-      group.streams.min.task.offset.interval.ms group.streams.num.warmup.replicas
-      group.streams.rack.aware.assignment.tags group.streams.task.offset.interval.ms`,
+      'Java plugins cannot be loaded. Only org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin is built in.',
+    names: 'group.streams.topology.description.plugin.class',
+    accepted: ['org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin'],
   },
   {
     scopes: ['group'],
     support: 'unsupported',
-    reason:
-      'As in Kafka 4.3, streams groups have one assignor, without warm-up tasks or rack awareness.',
-    names: `
-      streams.acceptable.recovery.lag streams.assignor.name streams.num.warmup.replicas
-      streams.rack.aware.assignment.tags streams.task.offset.interval.ms`,
-  },
-  {
-    scopes: ['broker', 'topic', 'group'],
-    support: 'unsupported',
-    reason: 'Dead-letter queues for share groups are not implemented.',
-    names: 'errors.deadletterqueue.*',
-  },
-  {
-    scopes: ['broker'],
-    support: 'unsupported',
-    reason: 'Dead-letter queues for share groups are not implemented.',
-    names: 'group.share.dlq.manager.class.name',
+    reason: 'Java plugins cannot be loaded; the sticky assignor is used.',
+    names: 'streams.assignor.name',
+    accepted: ['sticky'],
   },
   {
     scopes: ['broker'],

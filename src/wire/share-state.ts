@@ -11,6 +11,8 @@ export const DeliveryState = {
   ACQUIRED: 1,
   /** The record was processed. */
   ACKNOWLEDGED: 2,
+  /** The record is being written to the dead letter queue, and then archived (KIP-1191). */
+  ARCHIVING: 3,
   /** The record was rejected, aborted, deleted from the log or delivered too often. */
   ARCHIVED: 4,
 } as const

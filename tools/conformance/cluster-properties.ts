@@ -16,4 +16,6 @@ export const PROPERTIES = {
   'group.consumer.assignment.interval.ms': '15000',
   'group.share.assignment.interval.ms': '15000',
   'group.streams.assignment.interval.ms': '15000',
+  'group.streams.topology.description.plugin.class':
+    'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin',
 }

@@ -51,6 +51,7 @@ const NO_MESSAGE: ReadonlySet<string> = new Set([
   'ShareFetch',
   'ShareGroupHeartbeat',
   'StreamsGroupHeartbeat',
+  'StreamsGroupTopologyDescriptionUpdate',
 ])
 
 const NULL_PROTOCOL_VERSION = 7

@@ -17,7 +17,8 @@ import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import type { MemberRemover } from './member-remover.ts'
-import { senderOf, staticMemberOf } from './member-lookup.ts'
+import { staticMemberOf } from '../modern/static-members.ts'
+import { senderOf } from './member-lookup.ts'
 import type { MemberUpdate, MemberUpdater, Subscribed } from './member-update.ts'
 import { mayDowngrade } from './migration.ts'
 import { GroupError, unknownMember } from '../modern/group-error.ts'
@@ -120,7 +121,10 @@ export class ClassicMembers {
       return { records: [], response: joinErrorWith(ErrorCode.MEMBER_ID_REQUIRED, memberId) }
     }
     const subscription = readSubscription(protocols[0]?.metadata ?? Buffer.alloc(0))
-    if (subscription === null) return new GroupError(ErrorCode.UNKNOWN_SERVER_ERROR, '')
+    if (subscription === null) {
+      const isRejected = config.rules.rejectsMalformedSubscriptions
+      return isRejected ? inconsistent() : new GroupError(ErrorCode.UNKNOWN_SERVER_ERROR, '')
+    }
     const records: CoordinatorRecord[] = []
     const isJoining = groupInstanceId === null || isNew
     const sender = { memberId, instanceId: groupInstanceId, epoch: null, owned: null, isJoining }

@@ -61,7 +61,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
 
   hasRoomFor(memberId: string, instanceId: string | null, config: GroupConfig): boolean {
     if (this.members.size < config.consumerMaxSize || this.members.has(memberId)) return true
-    return config.readmitsStaticMembers && this.staticMember(instanceId) !== undefined
+    return config.rules.readmitsStaticMembers && this.staticMember(instanceId) !== undefined
   }
 
   /** The members with `member` added, replacing any that has its member ID or instance ID. */
@@ -124,6 +124,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     this.#release(before)
     this.#countRegex(before, -1)
     this.#countRegex(member, 1)
+    this.#releaseInstanceId(before)
     super.putMember(member)
     if (member.instanceId !== null) this.#staticMembers.set(member.instanceId, member.memberId)
     for (const owned of [member.assigned, member.revoking]) this.#own(owned, member.memberId)
@@ -135,10 +136,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     this.#release(member)
     this.#countRegex(member, -1)
     super.dropMember(memberId)
-    const instanceId = member?.instanceId ?? null
-    if (instanceId !== null && this.#staticMembers.get(instanceId) === memberId) {
-      this.#staticMembers.delete(instanceId)
-    }
+    this.#releaseInstanceId(member)
     this.#topics = null
   }
 
@@ -232,6 +230,13 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
       const owners = this.#owners.get(topicId) ?? new Map<number, string>()
       for (const partition of partitions.keys()) owners.set(partition, memberId)
       this.#owners.set(topicId, owners)
+    }
+  }
+
+  #releaseInstanceId(member: ConsumerMember | undefined): void {
+    const instanceId = member?.instanceId ?? null
+    if (instanceId !== null && this.#staticMembers.get(instanceId) === member?.memberId) {
+      this.#staticMembers.delete(instanceId)
     }
   }
 

@@ -27,7 +27,8 @@ import { ClassicMembers } from './classic-members.ts'
 import { ConsumerTimers } from './consumer-timers.ts'
 import { MemberRemover } from './member-remover.ts'
 import { validateUpgrade, toConsumerGroup, fullGroupRecords } from './migration.ts'
-import { senderOf, staticMemberOf } from './member-lookup.ts'
+import { staticMemberOf } from '../modern/static-members.ts'
+import { senderOf } from './member-lookup.ts'
 import { MemberUpdater } from './member-update.ts'
 import { GroupError, groupIsFull, groupNotFound, unknownMember } from '../modern/group-error.ts'
 import { RegexResolver, type TopicFilter } from './regex-resolver.ts'
@@ -129,8 +130,9 @@ export class ConsumerGroups implements GroupKind {
     const group = this.#groupFor(groupId, isJoining, records)
     if (group instanceof GroupError) return group
     const { config } = this.#context
-    if (!group.hasRoomFor(request.memberId, instanceId, config))
+    if (!group.hasRoomFor(request.memberId, instanceId, config)) {
       return groupIsFull('consumer', config.consumerMaxSize)
+    }
     const memberId = request.memberId === '' ? this.#newMemberId() : request.memberId
     const sender = { memberId, instanceId, epoch: memberEpoch, owned, isJoining }
     const before = senderOf(group, sender, records)

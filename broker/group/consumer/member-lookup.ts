@@ -1,4 +1,3 @@
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
@@ -11,6 +10,7 @@ import {
 } from './consumer-records.ts'
 import { fencedEpoch, GroupError, unknownMember } from '../modern/group-error.ts'
 import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
+import { staticMemberOf, unreleasedInstance } from '../modern/static-members.ts'
 
 export interface HeartbeatSender {
   readonly memberId: string
@@ -35,24 +35,6 @@ export function senderOf(
   return isJoining ? newMember(memberId) : unknownMember(group, memberId)
 }
 
-/** Looks up a static member and checks that it has this member ID. */
-export function staticMemberOf(
-  group: ConsumerGroup,
-  instanceId: string,
-  memberId: string,
-): ConsumerMember | GroupError {
-  const member = group.staticMember(instanceId)
-  if (member === undefined) {
-    return new GroupError(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`)
-  }
-  if (member.memberId === memberId) return member
-  const who = `Static member ${memberId} with instance id ${instanceId}`
-  return new GroupError(
-    ErrorCode.FENCED_INSTANCE_ID,
-    `${who} was fenced by member ${member.memberId}.`,
-  )
-}
-
 function staticSenderOf(
   group: ConsumerGroup,
   instanceId: string,
@@ -67,11 +49,7 @@ function staticSenderOf(
   const before = group.staticMember(instanceId)
   if (before === undefined) return group.members.get(memberId) ?? newMember(memberId)
   const isReleased = before.memberEpoch === STATIC_LEAVE_EPOCH || before.classic !== null
-  if (sender.epoch !== null && !isReleased) {
-    const who = `Static member ${memberId} with instance id ${instanceId}`
-    const owner = `because the instance id is owned by ${before.memberId} member.`
-    return new GroupError(ErrorCode.UNRELEASED_INSTANCE_ID, `${who} cannot join the group ${owner}`)
-  }
+  if (sender.epoch !== null && !isReleased) return unreleasedInstance(before, instanceId, memberId)
   const member = { ...before, memberId, memberEpoch: JOIN_EPOCH, previousMemberEpoch: JOIN_EPOCH }
   records.push(...replacementRecords(group, before, member))
   return member

@@ -51,7 +51,7 @@ export class MemberRemover {
     const hash = this.#context.hashes.groupHash(group.topicsWithout(leaving))
     const epoch = group.groupEpoch + 1
     // Without a timestamp, the assignment interval does not delay the next member.
-    const isSettled = staying.length === 0 && this.#context.config.settlesEmptyGroups
+    const isSettled = staying.length === 0 && this.#context.config.rules.settlesEmptyGroups
     return {
       records: [
         ...[...leaving].flatMap((memberId) => memberTombstones(groupId, memberId)),

@@ -69,7 +69,10 @@ export class MemberUpdater {
     if (regex instanceof GroupError) return regex
     const hasChanged = namesChanged || regex !== 'same'
     // An unresolved regex bumps the epoch later, when it is resolved.
-    const isBumped = namesChanged || regex === 'resolved' || (isClassic && regex !== 'same')
+    const isBumped =
+      namesChanged ||
+      regex === 'resolved' ||
+      (isClassic ? regex !== 'same' : this.#changesAssignor(update))
     const groupEpoch =
       isBumped || group.needsRefresh ? this.#bump(update, isBumped) : group.groupEpoch
     return { groupEpoch, hasChanged }
@@ -115,6 +118,15 @@ export class MemberUpdater {
     records.push(currentRecord(group.groupId, next))
     if (next.classic === null) this.#timeRevocation(group.groupId, next)
     return next
+  }
+
+  #changesAssignor({ group, before, member }: MemberUpdate): boolean {
+    const { rules, consumerAssignors: names } = this.#context.config
+    if (!rules.rebalancesOnAssignorChange) return false
+    if (before.serverAssignor === member.serverAssignor) return false
+
+    const current = preferredAssignor(group.members.values(), names)
+    return preferredAssignor(group.membersWith(member), names) !== current
   }
 
   /** Only for consumer-protocol members. Classic members have join and sync timers instead. */

@@ -16,7 +16,7 @@ import { topicPartitionsOf, type TopicPartitions } from '../modern/assignment.ts
 import type { TopicDirectory } from '../topic-directory.ts'
 import type { ShareGroup, ShareMember } from './share-group.ts'
 import type { ShareGroups } from './share-groups.ts'
-import { errorOf, type HeartbeatResult } from './share-heartbeat.ts'
+import { errorOf, type HeartbeatResult, type Initialization } from './share-heartbeat.ts'
 import { requestAll, type ShareStates } from './share-states-port.ts'
 import { SIMPLE_ASSIGNOR } from './simple-assignor.ts'
 
@@ -69,7 +69,7 @@ export class ShareGroupRequests {
           heartbeatIntervalMs,
           assignment: assignment === null ? null : { topicPartitions: assignment },
         })
-        if (toBegin !== null) this.#initialize(groupId, toBegin.groupEpoch, toBegin.topics)
+        if (toBegin !== null) this.#initialize(groupId, toBegin)
       },
     })
   }
@@ -96,12 +96,12 @@ export class ShareGroupRequests {
   }
 
   /** Initializes share partition state. A later heartbeat assigns the partitions. */
-  #initialize(groupId: string, stateEpoch: number, topics: readonly TopicPartitions[]): void {
-    const wanted = topics.flatMap(({ topicId, partitions }) =>
+  #initialize(groupId: string, { groupEpoch: stateEpoch, topics }: Initialization): void {
+    const wanted = topics.flatMap(({ topicId, partitions, startOffset }) =>
       partitions.map((partition) => ({
         topicId,
         partition,
-        fields: { stateEpoch, startOffset: -1 },
+        fields: { stateEpoch, startOffset },
       })),
     )
     requestAll(this.#options.states, 'initialize', groupId, wanted, (results) => {

@@ -1,3 +1,4 @@
+import type { Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
@@ -30,6 +31,8 @@ import {
 import { SIMPLE_ASSIGNOR } from './simple-assignor.ts'
 
 const STABLE = 0
+/** Leaves the start offset to share.auto.offset.reset. */
+const NO_START_OFFSET = -1
 
 export interface ShareHeartbeat {
   readonly groupId: string
@@ -54,10 +57,12 @@ export interface HeartbeatResult {
   /** Null if unchanged. */
   readonly assignment: readonly TopicPartitions[] | null
   /** Share partitions whose state must be initialized before they can be assigned. */
-  readonly toInitialize: {
-    readonly groupEpoch: number
-    readonly topics: readonly TopicPartitions[]
-  } | null
+  readonly toInitialize: Initialization | null
+}
+
+export interface Initialization {
+  readonly groupEpoch: number
+  readonly topics: readonly (TopicPartitions & { readonly startOffset: Offset })[]
 }
 
 interface HeartbeatOutcome {
@@ -110,23 +115,24 @@ export function handleHeartbeat(
       ),
     )
   }
+  const topics = partitionsOf(toInitialize).map((topic) => ({
+    ...topic,
+    startOffset: startOffsetOf(context, group, topic.topicId),
+  }))
   return {
     records,
     response: {
       error: null,
       memberEpoch: current.memberEpoch,
       assignment: includesAssignment ? topicPartitionsOf(current.assigned) : null,
-      toInitialize:
-        toInitialize.size === 0
-          ? null
-          : { groupEpoch: epoch.groupEpoch, topics: partitionsOf(toInitialize) },
+      toInitialize: topics.length === 0 ? null : { groupEpoch: epoch.groupEpoch, topics },
     },
   }
 }
 
 /** Removes a member that left or whose session expired. */
 export function leave(
-  { hashes }: ShardContext,
+  { config, hashes }: ShardContext,
   group: ShareGroup,
   { memberId, memberEpoch }: Pick<ShareHeartbeat, 'groupId' | 'memberId' | 'memberEpoch'>,
 ): HeartbeatOutcome {
@@ -137,12 +143,16 @@ export function leave(
   }
   const others = [...group.members.values()].filter((member) => member.memberId !== memberId)
   const metadataHash = hashes.groupHash(topicNamesOf(others))
+  const epoch = group.groupEpoch + 1
+  const isSettled = others.length === 0 && config.rules.settlesEmptyGroups
+  const target = { assignmentEpoch: epoch, assignmentTimestamp: 0 }
   return {
     records: [
       recordOf(CURRENT, { groupId, memberId }, null),
       recordOf(TARGET, { groupId, memberId }, null),
       recordOf(MEMBER, { groupId, memberId }, null),
-      recordOf(GROUP_EPOCH, { groupId }, { epoch: group.groupEpoch + 1, metadataHash }),
+      recordOf(GROUP_EPOCH, { groupId }, { epoch, metadataHash }),
+      ...(isSettled ? [recordOf(TARGET_EPOCH, { groupId }, target)] : []),
     ],
     response: { error: null, memberEpoch, assignment: null, toInitialize: null },
   }
@@ -316,6 +326,15 @@ function uninitializedPartitions(
     missing.set(topic.id, { name, partitions, atMs: nowMs })
   }
   return missing
+}
+
+/**
+ * A partition that is added to a topic starts at 0, so that the group misses none of its records.
+ * Kafka also starts at 0 when it retries the first initialization, and so ignores `latest`.
+ */
+function startOffsetOf({ config }: ShardContext, group: ShareGroup, topicId: Uuid): Offset {
+  const isAdded = group.statePartitions.initialized.has(topicId)
+  return isAdded && config.rules.consumesAddedSharePartitions ? 0 : NO_START_OFFSET
 }
 
 /** Marks partitions as initializing, and cancels any pending deletion of their topics. */

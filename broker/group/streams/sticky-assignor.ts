@@ -1,10 +1,24 @@
-import { NO_TASKS, taskKey, type Task, type TaskId, type TaskRole, type Tasks } from './tasks.ts'
+import { present } from '../../../src/base/assert.ts'
+import {
+  NO_TASKS,
+  taskKey,
+  type Task,
+  type TaskId,
+  type TaskOffset,
+  type TaskRole,
+  type Tasks,
+} from './tasks.ts'
+
+/** The name of Kafka's only built-in task assignor. */
+export const STICKY_ASSIGNOR = 'sticky'
 
 export interface StreamsAssignorMember {
   readonly memberId: string
   readonly processId: string
-  /** The member's previous target assignment. */
+  /** The tasks that the member should keep. */
   readonly previous: Tasks
+  /** The tasks of which the member has local state, whether or not they are assigned to it. */
+  readonly taskOffsets?: readonly TaskOffset[]
 }
 
 export interface AssignorSubtopology {
@@ -28,7 +42,8 @@ interface Candidate {
 /**
  * Assigns every task to one member, and up to `standbyReplicas` standbys of each stateful task to
  * members of other processes. The members' numbers of active tasks differ by at most one. Within
- * that limit a task stays with its member, or else moves to a member that has its standby.
+ * that limit a task stays with its member, or else moves to a member that has its standby or
+ * other local state.
  */
 export function assignTasks(
   members: readonly StreamsAssignorMember[],
@@ -67,6 +82,15 @@ class TaskAssignment {
       for (const key of previous.keys()) {
         this.#previous.set(key, [...(this.#previous.get(key) ?? []), candidate])
       }
+    }
+
+    // Other local state counts as a standby. It loses ties, first to more recent state.
+    const reported = sorted
+      .flatMap(({ memberId, taskOffsets = [] }) => taskOffsets.map((task) => ({ memberId, task })))
+      .sort((a, b) => b.task.offset - a.task.offset)
+    for (const { memberId, task } of reported) {
+      const candidate = present(this.#candidates.get(memberId), 'a member')
+      this.#previous.set(taskKey('standby', task), [...this.#holders(task, 'standby'), candidate])
     }
   }
 

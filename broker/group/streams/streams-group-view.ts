@@ -1,14 +1,15 @@
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { EndpointToPartitions } from '../../../src/wire/messages/88-streams-group-heartbeat.ts'
 import type {
   DescribedGroup,
   Subtopology as DescribedSubtopology,
 } from '../../../src/wire/messages/89-streams-group-describe.ts'
 import type { Input } from '../../../src/wire/schema.ts'
+import { DescriptionStatus } from '../../../src/wire/topology-description.ts'
 import type { Group } from '../group.ts'
 import type { TopicDirectory } from '../topic-directory.ts'
 import type { ConfiguredTopology } from './configured-topology.ts'
-import { StreamsGroup } from './streams-group.ts'
+import { STICKY_ASSIGNOR } from './sticky-assignor.ts'
+import { notAStreamsGroup, StreamsGroup } from './streams-group.ts'
 import type { StreamsMember } from './streams-member.ts'
 import { taskLists, type TaskIds } from './tasks.ts'
 import {
@@ -22,12 +23,13 @@ import {
 export function describeStreamsGroup(
   groupId: string,
   group: Group | undefined,
+  includesDescription: boolean,
 ): Input<DescribedGroup> {
   if (!(group instanceof StreamsGroup)) {
-    const errorMessage = `Group ${groupId} ${group === undefined ? 'not found' : 'is not a streams group'}.`
-    return { groupId, errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage }
+    const { errorCode, errorMessage } = notAStreamsGroup(groupId, group)
+    return { groupId, errorCode, errorMessage }
   }
-  const { state, groupEpoch, assignmentEpoch, topology, configured } = group
+  const { state, groupEpoch, assignmentEpoch, topology, configured, description } = group
   const ready = configured?.problem === null ? configured.subtopologies : null
   return {
     groupId,
@@ -40,9 +42,16 @@ export function describeStreamsGroup(
     },
     members: [...group.members.values()].map((member) => ({
       ...member,
+      ...group.offsets.get(member.memberId),
       assignment: taskLists(member.assigned),
       targetAssignment: taskLists(group.targetOf(member.memberId)),
     })),
+    assignorName: STICKY_ASSIGNOR,
+    ...(includesDescription && {
+      topologyDescription: description,
+      topologyDescriptionStatus:
+        description === null ? DescriptionStatus.NOT_STORED : DescriptionStatus.AVAILABLE,
+    }),
   }
 }
 
@@ -58,13 +67,13 @@ export function describeEndpoints(
 ): Input<EndpointToPartitions>[] {
   const inputs = new Map(subtopologies.map((each) => [each.subtopologyId, inputTopicsOf(each)]))
   const partitionsOf = ({ subtopologyId, partitions }: TaskIds) =>
-    [...new Set(inputs.get(subtopologyId))].map((topic) => {
+    [...new Set(inputs.get(subtopologyId))].flatMap((topic) => {
       // An input topic can have fewer partitions than its subtopology has tasks.
       const count = topics.byName(topic)?.partitionCount ?? 0
-      return { topic, partitions: partitions.filter((partition) => partition < count) }
+      const existing = partitions.filter((partition) => partition < count)
+      return existing.length === 0 ? [] : { topic, partitions: existing }
     })
-  const members = new Map(group.members).set(updated.memberId, updated)
-  return [...members.values()].flatMap(({ userEndpoint, assigned }) => {
+  return group.membersWith(updated).flatMap(({ userEndpoint, assigned }) => {
     if (userEndpoint === null) return []
     const { activeTasks, standbyTasks } = taskLists(assigned)
     return {

@@ -1,6 +1,8 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type { TopologyDescription } from '../../../src/wire/messages/93-streams-group-topology-description-update.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
-import type { CommittedPartition, Committer, OffsetReader } from '../group.ts'
+import type { CommittedPartition, Committer, Group, OffsetReader } from '../group.ts'
+import { groupNotFound, type GroupError } from '../modern/group-error.ts'
 import {
   isMemberlessCommit,
   MEMBER_EPOCH_VERSION,
@@ -9,7 +11,7 @@ import {
 } from '../modern/modern-group.ts'
 import type { CommittedOffset } from '../offset-store.ts'
 import type { ConfiguredTopology } from './configured-topology.ts'
-import type { StreamsMember } from './streams-member.ts'
+import type { ReportedOffsets, StreamsMember } from './streams-member.ts'
 import { groupTombstones, type AssignmentBasis } from './streams-records.ts'
 import { NO_TASKS, TASK_ROLES, taskKey, tasksText, type Task, type Tasks } from './tasks.ts'
 import { inputTopicsOf, type Topology } from './topology.ts'
@@ -25,12 +27,19 @@ export class StreamsGroup extends ModernGroup<StreamsMember, Tasks> implements A
   readonly protocolType = 'streams'
   validatedTopologyEpoch = 0
   standbyReplicas: number | null = null
+  rackAwareTags = ''
   /** Not persistent: the result of the last heartbeat's check of the topics. */
   configured: ConfiguredTopology | null = null
   /** Not persistent: the member that requested a shutdown. Cleared when the group is empty. */
   shutdownRequester: string | null = null
   /** Not persistent: increases when the partitions of the members' endpoints change. */
   endpointEpoch = 0
+  /** Not persistent: the offsets by member ID. */
+  readonly offsets = new Map<string, ReportedOffsets>()
+  /** Not persistent: the description of the topology (KIP-1331), once a member has sent it. */
+  description: TopologyDescription | null = null
+  /** Not persistent: the requests for the description so far, and when the next one is due. */
+  descriptionRequests = { count: 0, dueMs: -Infinity }
   #topology: Topology | null = null
   /** Subtopology ID by input topic. */
   #subtopologyIds: ReadonlyMap<string, string> = new Map()
@@ -59,6 +68,19 @@ export class StreamsGroup extends ModernGroup<StreamsMember, Tasks> implements A
     )
   }
 
+  staticMember(instanceId: string | null): StreamsMember | undefined {
+    if (instanceId === null) return undefined
+    return [...this.members.values()].find((member) => member.instanceId === instanceId)
+  }
+
+  /** The members with `member` added, replacing any that has its member ID or instance ID. */
+  membersWith(member: StreamsMember): readonly StreamsMember[] {
+    const members = new Map(this.members)
+    const replaced = this.staticMember(member.instanceId)
+    if (replaced !== undefined) members.delete(replaced.memberId)
+    return [...members.set(member.memberId, member).values()]
+  }
+
   override putMember(member: StreamsMember): void {
     this.#release(member.memberId)
     super.putMember(member)
@@ -70,18 +92,19 @@ export class StreamsGroup extends ModernGroup<StreamsMember, Tasks> implements A
   override dropMember(memberId: string): void {
     this.#release(memberId)
     super.dropMember(memberId)
+    this.offsets.delete(memberId)
     if (this.isEmpty) this.shutdownRequester = null
   }
 
   /**
    * A task is active on one member at a time. A process can hold it in only one role, because all
-   * roles use the same state directory.
+   * roles use the same state directory. The tasks in `own` do not count.
    */
-  isAvailable(task: Task, processId: string): boolean {
+  isAvailable(task: Task, processId: string, own: Tasks): boolean {
     if (task.role === 'active' && this.#holders.has(taskKey('active', task))) return false
-    return TASK_ROLES.flatMap((role) => [...(this.#holders.get(taskKey(role, task)) ?? [])]).every(
-      (holder) => holder.processId !== processId,
-    )
+    return TASK_ROLES.map((role) => taskKey(role, task))
+      .flatMap((key) => (own.has(key) ? [] : [...(this.#holders.get(key) ?? [])]))
+      .every((holder) => holder.processId !== processId)
   }
 
   /** An empty group keeps its topology, but its offsets can expire or be deleted. */
@@ -125,8 +148,14 @@ export class StreamsGroup extends ModernGroup<StreamsMember, Tasks> implements A
   }
 
   override dump(): readonly string[] {
-    const { groupId, validatedTopologyEpoch, standbyReplicas } = this
-    const topology = [groupId, validatedTopologyEpoch, standbyReplicas, this.#topology]
+    const { groupId, validatedTopologyEpoch, standbyReplicas, rackAwareTags } = this
+    const topology = [
+      groupId,
+      validatedTopologyEpoch,
+      standbyReplicas,
+      rackAwareTags,
+      this.#topology,
+    ]
     return [...super.dump(), `topology ${JSON.stringify(topology)}`]
   }
 
@@ -152,6 +181,12 @@ export class StreamsGroup extends ModernGroup<StreamsMember, Tasks> implements A
       if (holders?.size === 0) this.#holders.delete(key)
     }
   }
+}
+
+/** The error for a group that is missing or has another type. */
+export function notAStreamsGroup(groupId: string, group: Group | undefined): GroupError {
+  const problem = group === undefined ? 'not found' : 'is not a streams group'
+  return groupNotFound(`Group ${groupId} ${problem}.`)
 }
 
 function heldKeys({ assigned, revoking }: StreamsMember): readonly string[] {

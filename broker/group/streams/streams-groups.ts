@@ -2,21 +2,24 @@ import type { StreamsGroupHeartbeatRequest } from '../../../src/wire/messages/88
 import { NO_OUTCOME, type CoordinatorResult } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
 import type { GroupKind, ShardContext } from '../group.ts'
-import { GroupError, groupNotFound, unknownMember } from '../modern/group-error.ts'
+import { GroupError, groupNotFound } from '../modern/group-error.ts'
 import { GroupEvents } from '../modern/group-events.ts'
-import { JOIN_EPOCH, LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
+import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
 import { MemberTimers, type MemberDeadline } from '../modern/member-timers.ts'
 import { ReplayedGroups } from '../modern/replayed-groups.ts'
-import { StreamsGroup } from './streams-group.ts'
+import { recordOf } from '../records.ts'
+import { notAStreamsGroup, StreamsGroup } from './streams-group.ts'
 import {
   computeTaskTarget,
+  findMember,
   HeartbeatStep,
   type StreamsHeartbeat,
   type StreamsHeartbeatResult,
 } from './streams-heartbeat.ts'
-import type { StreamsMember } from './streams-member.ts'
-import { groupEpochRecord, memberTombstones } from './streams-records.ts'
+import { afterTemporaryLeave, type StreamsMember } from './streams-member.ts'
+import { currentRecord, groupEpochRecord, memberTombstones, TARGET } from './streams-records.ts'
 import { streamsReplays } from './streams-replay.ts'
+import { noteDescriptionRequest } from './topology-description.ts'
 
 type HeartbeatOutcome = CoordinatorResult<StreamsHeartbeatResult>
 
@@ -59,7 +62,7 @@ export class StreamsGroups implements GroupKind {
     const outcome =
       group instanceof GroupError
         ? group
-        : request.memberEpoch === LEAVE_EPOCH
+        : request.memberEpoch < JOIN_EPOCH
           ? this.#leave(group, request)
           : this.#heartbeat(group, heartbeat)
     if (!(outcome instanceof GroupError)) return this.#events.withState(request.groupId, outcome)
@@ -73,13 +76,12 @@ export class StreamsGroups implements GroupKind {
     if (group instanceof StreamsGroup) return group
     const isFree = group === undefined || (group instanceof ClassicGroup && group.isEmpty)
     if (isFree && memberEpoch === JOIN_EPOCH) return new StreamsGroup(groupId)
-    if (group !== undefined) return groupNotFound(`Group ${groupId} is not a streams group.`)
-    const noun = memberEpoch === LEAVE_EPOCH ? 'Group' : 'Streams group'
-    return groupNotFound(`${noun} ${groupId} not found.`)
+    if (group !== undefined || memberEpoch < JOIN_EPOCH) return notAStreamsGroup(groupId, group)
+    return groupNotFound(`Streams group ${groupId} not found.`)
   }
 
   #heartbeat(group: StreamsGroup, heartbeat: StreamsHeartbeat): HeartbeatOutcome | GroupError {
-    const { groups, timers, settingOf } = this.#context
+    const { clock, groups, timers, settingOf } = this.#context
     const { groupId } = group
     // The delay lets the other instances of a starting application join before tasks are assigned.
     const timer = initialDelayTimer(groupId)
@@ -94,6 +96,10 @@ export class StreamsGroups implements GroupKind {
       response: accepted.result,
       onAppended: () => {
         this.#restartTimers(groupId, accepted.member, accepted.startsRevocation)
+        if (accepted.result.response.topologyDescriptionRequired === true) {
+          // Replay has replaced a new group.
+          noteDescriptionRequest(this.#groups.getOrCreate(groupId), clock.monoMs())
+        }
         if (delayMs === 0 || timers.has(timer)) return
         timers.schedule(timer, delayMs, () => this.#assignAfterDelay(groupId))
       },
@@ -104,20 +110,33 @@ export class StreamsGroups implements GroupKind {
     group: StreamsGroup,
     request: StreamsGroupHeartbeatRequest,
   ): HeartbeatOutcome | GroupError {
-    const { memberId, memberEpoch, shutdownApplication } = request
+    const { memberId, memberEpoch, instanceId, shutdownApplication } = request
     // A member that has already been removed can still stop the others.
     if (shutdownApplication && !group.isEmpty) group.shutdownRequester ??= memberId
-    if (!group.members.has(memberId)) return unknownMember(group, memberId)
-    return { ...this.#remove(group, memberId), response: { response: { memberId, memberEpoch } } }
+    const member = findMember(group, memberId, instanceId)
+    if (member instanceof GroupError) return member
+
+    const response = { response: { memberId, memberEpoch } }
+    if (memberEpoch !== STATIC_LEAVE_EPOCH) return { ...this.#remove(group, memberId), response }
+    return {
+      records: [currentRecord(group.groupId, afterTemporaryLeave(member))],
+      response,
+      // The member has nothing left to revoke. It stays until its session expires.
+      onAppended: () => this.#timers.cancel(group.groupId, memberId, 'rebalance'),
+    }
   }
 
   /** Bumps the group epoch, so that the member's tasks are reassigned. */
   #remove(group: StreamsGroup, memberId: string): CoordinatorResult<never> {
-    const { groupId, groupEpoch } = group
+    const { groupId } = group
+    const epoch = group.groupEpoch + 1
+    const isSettled = group.members.size === 1 && this.#context.config.rules.settlesEmptyGroups
+    const target = { assignmentEpoch: epoch, assignmentTimestamp: 0 }
     return {
       records: [
         ...memberTombstones(groupId, memberId),
-        groupEpochRecord(groupId, groupEpoch + 1, group),
+        groupEpochRecord(groupId, epoch, group),
+        ...(isSettled ? [recordOf(TARGET, { groupId }, target)] : []),
       ],
       onAppended: () => this.#timers.cancelAll(groupId, memberId),
     }
@@ -155,7 +174,7 @@ export class StreamsGroups implements GroupKind {
     const members = group.members.values()
     const standbyReplicas = group.standbyReplicas ?? 0
     const inputs = { members, configured, standbyReplicas, epoch, nowMs }
-    const { records } = computeTaskTarget(group, inputs)
+    const { records } = computeTaskTarget(this.#context, group, inputs)
     return this.#events.withState<never>(groupId, { records })
   }
 }

@@ -6,8 +6,9 @@ import type { Input } from '../../../src/wire/schema.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import { isSameSet } from '../modern/assignment.ts'
 import { fencedEpoch, GroupError, groupIsFull, unknownMember } from '../modern/group-error.ts'
-import { JOIN_EPOCH } from '../modern/heartbeat-fields.ts'
+import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
 import { isSameProgress } from '../modern/modern-group.ts'
+import { staticMemberOf, unreleasedInstance } from '../modern/static-members.ts'
 import { recordOf } from '../records.ts'
 import type { ShardContext } from '../group.ts'
 import {
@@ -20,20 +21,27 @@ import { reconcileTasks, type MemberTarget } from './reconcile-tasks.ts'
 import { assignTasks } from './sticky-assignor.ts'
 import type { StreamsGroup } from './streams-group.ts'
 import { describeEndpoints } from './streams-group-view.ts'
-import { newMember, type StreamsMember } from './streams-member.ts'
+import { newMember, NO_OFFSETS, type StreamsMember } from './streams-member.ts'
 import {
   currentRecord,
   groupEpochRecord,
   MEMBER,
+  replacementRecords,
   TARGET,
   TARGET_MEMBER,
   TOPOLOGY,
 } from './streams-records.ts'
 import { invalidRequest, ownedTasksOf, validateOwnedTasks } from './streams-request.ts'
-import { isSameTasks, NO_TASKS, taskLists, type Tasks } from './tasks.ts'
+import { compareTasks, isSameTasks, NO_TASKS, taskLists, type Tasks } from './tasks.ts'
 import { isSameTopology, requiredTopicsOf, type TopologyTopic, type Topology } from './topology.ts'
+import { needsDescription } from './topology-description.ts'
+
+/** First version whose clients know topology descriptions and MISSING_CLIENT_TAGS. */
+const DESCRIPTION_VERSION = 1
+const RACK_AWARE_TAGS = 'streams.rack.aware.assignment.tags'
 
 export interface StreamsHeartbeat {
+  readonly version: number
   readonly clientId: string
   readonly clientHost: string
   readonly request: StreamsGroupHeartbeatRequest
@@ -76,9 +84,11 @@ export class HeartbeatStep {
     if (topology instanceof GroupError) return topology
     const configured = this.#configure(topology)
     if (configured instanceof GroupError) return configured
-    const groupEpoch = this.#bumpEpoch(topology, configured, updated !== before)
+    this.#storeOffsets()
+    const groupEpoch = this.#bumpEpoch(topology, configured, affectsAssignment(before, updated))
     const target = isDelayed ? this.#delayedTarget() : this.#target(updated, configured, groupEpoch)
-    const member = reconcileTasks(this.#group, updated, target, owned)
+    const { reusesStreamsTaskState } = this.#context.config.rules
+    const member = reconcileTasks(this.#group, updated, target, owned, reusesStreamsTaskState)
     if (member instanceof GroupError) return member
     const hasMoved = !isSamePosition(updated, member)
     if (hasMoved) this.records.push(currentRecord(this.#group.groupId, member))
@@ -90,34 +100,56 @@ export class HeartbeatStep {
     }
   }
 
-  /** The previous epoch is accepted if the member owns only its tasks, as a response can be lost. */
   #findMember(owned: Tasks | null): StreamsMember | GroupError {
-    const { memberId, memberEpoch: epoch } = this.#heartbeat.request
-    const { members } = this.#group
-    const member = members.get(memberId)
-    if (member === undefined) {
-      if (epoch !== JOIN_EPOCH) return unknownMember(this.#group, memberId)
-      const maxSize = this.#context.config.streamsMaxSize
-      return members.size < maxSize ? newMember(memberId) : groupIsFull('streams', maxSize)
-    }
-    if (epoch === JOIN_EPOCH || epoch === member.memberEpoch) return member
+    const { memberId, memberEpoch: epoch, instanceId } = this.#heartbeat.request
+    const group = this.#group
+    if (epoch === JOIN_EPOCH) return this.#findJoiningMember()
+
+    const member = findMember(group, memberId, instanceId)
+    if (member instanceof GroupError || epoch === member.memberEpoch) return member
+
+    // The previous epoch is accepted if the member owns only its tasks, as a response can be lost.
     const isPrevious = epoch === member.previousMemberEpoch && epoch < member.memberEpoch
     const isWithin = owned !== null && [...owned.keys()].every((key) => member.assigned.has(key))
     return isPrevious && isWithin ? member : fencedEpoch('streams', epoch, member.memberEpoch)
+  }
+
+  /** A static member takes over the state of the member that had its instance ID. */
+  #findJoiningMember(): StreamsMember | GroupError {
+    const { groupId, memberId, instanceId } = this.#heartbeat.request
+    const group = this.#group
+    const replaced = group.staticMember(instanceId)
+    if (instanceId === null || replaced === undefined) {
+      const maxSize = this.#context.config.streamsMaxSize
+      const known = group.members.get(memberId)
+      if (known !== undefined) return known
+      return group.members.size < maxSize ? newMember(memberId) : groupIsFull('streams', maxSize)
+    }
+    if (replaced.memberEpoch !== STATIC_LEAVE_EPOCH) {
+      return unreleasedInstance(replaced, instanceId, memberId)
+    }
+
+    const epochs = { memberEpoch: JOIN_EPOCH, previousMemberEpoch: JOIN_EPOCH }
+    const member = { ...replaced, memberId, ...epochs }
+    const target = group.targetOf(replaced.memberId)
+    this.records.push(...replacementRecords(groupId, replaced.memberId, member, target))
+    return member
   }
 
   /** Fields that the request omits keep their values. Returns `before` if nothing changed. */
   #updateMember(before: StreamsMember): StreamsMember {
     const { request, clientId, clientHost } = this.#heartbeat
     const { groupId, memberId, rebalanceTimeoutMs: timeoutMs } = request
+    const keptEndpoint = request.memberEpoch === JOIN_EPOCH ? null : before.userEndpoint
     const metadata = {
+      instanceId: request.instanceId ?? before.instanceId,
       rackId: request.rackId ?? before.rackId,
       clientId,
       clientHost,
       rebalanceTimeoutMs: timeoutMs === -1 ? before.rebalanceTimeoutMs : timeoutMs,
       topologyEpoch: request.topology?.epoch ?? before.topologyEpoch,
       processId: request.processId ?? before.processId,
-      userEndpoint: request.userEndpoint ?? before.userEndpoint,
+      userEndpoint: request.userEndpoint ?? keptEndpoint,
       clientTags: (request.clientTags ?? before.clientTags).toSorted((a, b) =>
         a.key < b.key ? -1 : 1,
       ),
@@ -161,6 +193,18 @@ export class HeartbeatStep {
     return validateOwnedTasks(this.#heartbeat.request, configured.subtopologies) ?? configured
   }
 
+  /** A list that the request omits has not changed. */
+  #storeOffsets(): void {
+    const { memberId, taskOffsets, taskEndOffsets } = this.#heartbeat.request
+    if (taskOffsets === null && taskEndOffsets === null) return
+
+    const known = this.#group.offsets.get(memberId) ?? NO_OFFSETS
+    this.#group.offsets.set(memberId, {
+      taskOffsets: taskOffsets?.toSorted(compareTasks) ?? known.taskOffsets,
+      taskEndOffsets: taskEndOffsets?.toSorted(compareTasks) ?? known.taskEndOffsets,
+    })
+  }
+
   #bumpEpoch(
     topology: Topology,
     configured: ConfiguredTopology,
@@ -171,11 +215,13 @@ export class HeartbeatStep {
       metadataHash: configured.metadataHash,
       validatedTopologyEpoch: configured.problem === null ? topology.epoch : -1,
       standbyReplicas: this.#setting('streams.num.standby.replicas'),
+      rackAwareTags: this.#context.listSettingOf(group.groupId, RACK_AWARE_TAGS).join(','),
     }
     const isSame =
       basis.metadataHash === group.metadataHash &&
       basis.validatedTopologyEpoch === group.validatedTopologyEpoch &&
-      basis.standbyReplicas === group.standbyReplicas
+      basis.standbyReplicas === group.standbyReplicas &&
+      basis.rackAwareTags === group.rackAwareTags
     if (isSame && !hasMemberChanged) return group.groupEpoch
     this.records.push(groupEpochRecord(group.groupId, group.groupEpoch + 1, basis))
     return group.groupEpoch + 1
@@ -189,15 +235,16 @@ export class HeartbeatStep {
   /** Recomputes the target assignment if it is stale and due. */
   #target(member: StreamsMember, configured: ConfiguredTopology, groupEpoch: number): MemberTarget {
     const group = this.#group
-    const current = { epoch: group.assignmentEpoch, tasks: group.targetOf(member.memberId) }
+    const { memberId } = group.staticMember(member.instanceId) ?? member
+    const current = { epoch: group.assignmentEpoch, tasks: group.targetOf(memberId) }
     if (current.epoch >= groupEpoch) return current
     const nowMs = this.#context.clock.wallMs()
     if (!group.isAssignmentDue(nowMs, this.#setting('streams.assignment.interval.ms'))) {
       this.#reportDelay('assignment interval')
       return current
     }
-    const { target, records } = computeTaskTarget(group, {
-      members: new Map(group.members).set(member.memberId, member).values(),
+    const { target, records } = computeTaskTarget(this.#context, group, {
+      members: group.membersWith(member),
       configured,
       standbyReplicas: this.#setting('streams.num.standby.replicas'),
       epoch: groupEpoch,
@@ -214,32 +261,52 @@ export class HeartbeatStep {
     owned: Tasks | null,
   ): StreamsHeartbeatResult['response'] {
     const group = this.#group
-    const { request } = this.#heartbeat
-    const hasChanged =
-      request.memberEpoch === JOIN_EPOCH || !isSameTasks(before.assigned, member.assigned)
+    const { request, version } = this.#heartbeat
+    const isJoining = request.memberEpoch === JOIN_EPOCH
+    const hasChanged = !isSameTasks(before.assigned, member.assigned)
     // Kafka sends each assignment only once, so a member that lost the response never gets it.
     // A member that sends an epoch from the latest step has received the response of that step.
     const isOutdated =
       request.memberEpoch === before.previousMemberEpoch &&
       owned !== null &&
       !isSameSet(new Set(owned.keys()), new Set(member.assigned.keys()))
-    if (hasChanged && member.userEndpoint !== null) group.endpointEpoch += 1
+    const hasMoved = JSON.stringify(before.userEndpoint) !== JSON.stringify(member.userEndpoint)
+    if (hasMoved || (hasChanged && member.userEndpoint !== null)) group.endpointEpoch += 1
     const hasEndpoints = request.endpointInformationEpoch !== group.endpointEpoch
     // Replay creates a new group again, with epoch 0.
     const isNew = this.#context.groups.get(group.groupId) !== group
     if (request.shutdownApplication) group.shutdownRequester ??= member.memberId
+    const isRecent = version >= DESCRIPTION_VERSION
+    const missingTags = isRecent ? this.#missingTagsStatus(member) : null
     return {
       memberId: member.memberId,
       memberEpoch: member.memberEpoch,
       heartbeatIntervalMs: this.#setting('streams.heartbeat.interval.ms'),
-      status: [...this.#statuses, configured.problem, shutdownStatus(group)].filter(
+      ...(this.#context.config.rules.acceptsStaticStreamsMembers && {
+        taskOffsetIntervalMs: this.#setting('streams.task.offset.interval.ms'),
+        acceptableRecoveryLag: this.#setting('streams.acceptable.recovery.lag'),
+      }),
+      topologyDescriptionRequired: isRecent && needsDescription(this.#context, group, member),
+      status: [...this.#statuses, configured.problem, shutdownStatus(group), missingTags].filter(
         (status) => status !== null,
       ),
-      ...((hasChanged || isOutdated) && taskLists(member.assigned)),
+      ...((isJoining || hasChanged || isOutdated) && taskLists(member.assigned)),
       endpointInformationEpoch: isNew ? 0 : group.endpointEpoch,
       partitionsByUserEndpoint: hasEndpoints
         ? describeEndpoints(group, member, configured, this.#context.topics)
         : null,
+    }
+  }
+
+  #missingTagsStatus({ clientTags }: StreamsMember): Status | null {
+    const missing = this.#context
+      .listSettingOf(this.#group.groupId, RACK_AWARE_TAGS)
+      .filter((tag) => !clientTags.some(({ key }) => key === tag))
+    if (missing.length === 0) return null
+
+    return {
+      statusCode: StatusCode.MISSING_CLIENT_TAGS,
+      statusDetail: `Missing required client tags for rack-aware standby assignment: [${missing.join(', ')}]. Configure them via 'client.tag.<tagKey>' in your Streams config.`,
     }
   }
 
@@ -253,6 +320,25 @@ export class HeartbeatStep {
   }
 }
 
+/** Looks up the sender of a request that is not a join. */
+export function findMember(
+  group: StreamsGroup,
+  memberId: string,
+  instanceId: string | null,
+): StreamsMember | GroupError {
+  if (instanceId !== null) return staticMemberOf(group, instanceId, memberId)
+  return group.members.get(memberId) ?? unknownMember(group, memberId)
+}
+
+/** A static member can restart on another host, or with another client ID, without a rebalance. */
+function affectsAssignment(before: StreamsMember, member: StreamsMember): boolean {
+  if (member === before || member.instanceId === null) return member !== before
+
+  const inputs = ({ topologyEpoch, rackId, clientTags, processId }: StreamsMember): string =>
+    JSON.stringify([topologyEpoch, rackId, clientTags, processId])
+  return inputs(before) !== inputs(member)
+}
+
 interface TargetInputs {
   readonly members: Iterable<StreamsMember>
   readonly configured: ConfiguredTopology
@@ -263,12 +349,18 @@ interface TargetInputs {
 
 /** Runs the assignor. While the topology is not ready, every member's target is empty. */
 export function computeTaskTarget(
+  { config }: ShardContext,
   group: StreamsGroup,
   { members, configured, standbyReplicas, epoch, nowMs }: TargetInputs,
 ): { readonly target: ReadonlyMap<string, Tasks>; readonly records: CoordinatorRecord[] } {
   const { groupId } = group
   const target = assignTasks(
-    [...members].map((member) => ({ ...member, previous: group.targetOf(member.memberId) })),
+    [...members].map(({ memberId, processId, assigned }) => ({
+      memberId,
+      processId,
+      previous: config.rules.reusesStreamsTaskState ? assigned : group.targetOf(memberId),
+      ...group.offsets.get(memberId),
+    })),
     configured.subtopologies.map((each) => ({
       ...each,
       isStateful: each.stateChangelogTopics.length > 0,

@@ -16,7 +16,7 @@ import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { MemberState } from '../modern/modern-group.ts'
 import { recordOf } from '../records.ts'
 import type { StreamsMember } from './streams-member.ts'
-import { taskLists } from './tasks.ts'
+import { taskLists, type Tasks } from './tasks.ts'
 
 export const GROUP = { key: streamsGroupMetadataKey, value: streamsGroupMetadataValue }
 export const TOPOLOGY = { key: streamsGroupTopologyKey, value: streamsGroupTopologyValue }
@@ -42,8 +42,9 @@ export const MEMBER_STATES: ReadonlyMap<MemberState, number> = new Map([
   ['unknown', 127],
 ])
 
-/** The key of the only assignment config in the group record. */
+/** The keys of the assignment configs in the group record. */
 export const STANDBY_REPLICAS_KEY = 'num.standby.replicas'
+export const RACK_AWARE_TAGS_KEY = 'rack.aware.assignment.tags'
 
 /** The inputs of the assignor besides the members. A change to any of them bumps the group epoch. */
 export interface AssignmentBasis {
@@ -52,15 +53,20 @@ export interface AssignmentBasis {
   readonly validatedTopologyEpoch: number
   /** Null in records from before Kafka 4.2. */
   readonly standbyReplicas: number | null
+  /** Separated by commas. As in Kafka, the assignor does not use them yet. */
+  readonly rackAwareTags: string
 }
 
 export function groupEpochRecord(
   groupId: string,
   epoch: number,
-  { metadataHash, validatedTopologyEpoch, standbyReplicas }: AssignmentBasis,
+  { metadataHash, validatedTopologyEpoch, standbyReplicas, rackAwareTags }: AssignmentBasis,
 ): CoordinatorRecord {
   const lastAssignmentConfigs =
     standbyReplicas === null ? [] : [{ key: STANDBY_REPLICAS_KEY, value: String(standbyReplicas) }]
+  if (rackAwareTags !== '') {
+    lastAssignmentConfigs.push({ key: RACK_AWARE_TAGS_KEY, value: rackAwareTags })
+  }
   const value = { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs }
   return recordOf(GROUP, { groupId }, value)
 }
@@ -78,6 +84,22 @@ export function currentRecord(groupId: string, member: StreamsMember): Coordinat
     warmupTasksPendingRevocation: revoking.warmupTasks,
   }
   return recordOf(CURRENT, { groupId, memberId }, value)
+}
+
+/** Moves a restarted static member's state from the old member ID to the new one. */
+export function replacementRecords(
+  groupId: string,
+  replacedId: string,
+  member: StreamsMember,
+  target: Tasks,
+): CoordinatorRecord[] {
+  const key = { groupId, memberId: member.memberId }
+  return [
+    ...memberTombstones(groupId, replacedId),
+    recordOf(MEMBER, key, member),
+    recordOf(TARGET_MEMBER, key, taskLists(target)),
+    currentRecord(groupId, member),
+  ]
 }
 
 /** Kafka's replay requires this order. */

@@ -12,6 +12,7 @@ import {
   GROUP,
   MEMBER,
   MEMBER_STATES,
+  RACK_AWARE_TAGS_KEY,
   STANDBY_REPLICAS_KEY,
   TARGET,
   TARGET_MEMBER,
@@ -39,11 +40,13 @@ export function streamsReplays(
     replayOf(GROUP, ({ groupId }, value) => {
       if (value === null) return groups.drop(groupId) ? onDeleted(groupId) : undefined
       const group = groups.getOrCreate(groupId)
-      const standby = value.lastAssignmentConfigs?.find(({ key }) => key === STANDBY_REPLICAS_KEY)
+      const configs = new Map(value.lastAssignmentConfigs?.map((each) => [each.key, each.value]))
+      const standby = configs.get(STANDBY_REPLICAS_KEY)
       group.groupEpoch = value.epoch
       group.metadataHash = value.metadataHash
       group.validatedTopologyEpoch = value.validatedTopologyEpoch
-      group.standbyReplicas = standby === undefined ? null : Number(standby.value)
+      group.standbyReplicas = standby === undefined ? null : Number(standby)
+      group.rackAwareTags = configs.get(RACK_AWARE_TAGS_KEY) ?? ''
     }),
     replayOf(TOPOLOGY, ({ groupId }, value) => {
       const group = value === null ? groups.find(groupId) : groups.getOrCreate(groupId)

@@ -1,5 +1,6 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { StreamsGroupHeartbeatRequest } from '../../../src/wire/messages/88-streams-group-heartbeat.ts'
+import type { Rules } from '../../release/rules.ts'
 import { GroupError } from '../modern/group-error.ts'
 import { JOIN_EPOCH, STATIC_LEAVE_EPOCH, validateIds } from '../modern/heartbeat-fields.ts'
 import type { ConfiguredSubtopology } from './configured-topology.ts'
@@ -9,9 +10,12 @@ import type { Subtopology, Topology } from './topology.ts'
 type Request = StreamsGroupHeartbeatRequest
 
 /** Validates a request before it reaches the group. The order and messages match Kafka's. */
-export function validateStreamsHeartbeat(request: Request): GroupError | null {
+export function validateStreamsHeartbeat(request: Request, rules: Rules): GroupError | null {
   const problem =
-    findUnsupported(request) ?? validateIds(request, true) ?? validateEpochFields(request)
+    (rules.acceptsStaticStreamsMembers ? null : findNewFields(request)) ??
+    findSourcePatterns(request) ??
+    validateIds(request, true) ??
+    validateEpochFields(request)
   if (problem !== null) return invalidRequest(problem)
   const { memberEpoch, topology, clientTags } = request
   const lists = TASK_ROLES.filter((role) => request[`${role}Tasks`] !== null)
@@ -24,7 +28,8 @@ export function validateStreamsHeartbeat(request: Request): GroupError | null {
   const flaw = topology === null ? null : validateTopology(topology)
   if (flaw !== null) return new GroupError(ErrorCode.STREAMS_INVALID_TOPOLOGY, flaw)
   const tag = findRepeated((clientTags ?? []).map(({ key }) => key))
-  return tag === undefined ? null : invalidRequest(`Client tag ${tag} is listed more than once.`)
+  if (tag !== undefined) return invalidRequest(`Client tag ${tag} is listed more than once.`)
+  return validateOffsets(request.taskOffsets) ?? validateOffsets(request.taskEndOffsets)
 }
 
 /** Null if the request omits the member's tasks, which means that they have not changed. */
@@ -57,19 +62,24 @@ export function invalidRequest(message: string): GroupError {
   return new GroupError(ErrorCode.INVALID_REQUEST, message)
 }
 
-/** The parts of KIP-1071 that Kafka 4.3 does not implement either. */
-function findUnsupported(request: Request): string | null {
+/** The parts of KIP-1071 that Kafka rejects before 4.4. */
+function findNewFields(request: Request): string | null {
   if (request.instanceId !== null) return 'Static membership is not yet supported.'
   if (request.taskOffsets !== null) return 'TaskOffsets are not supported yet.'
   if (request.taskEndOffsets !== null) return 'TaskEndOffsets are not supported yet.'
-  if ((request.warmupTasks ?? []).length > 0) return 'WarmupTasks are not supported yet.'
+  return (request.warmupTasks ?? []).length > 0 ? 'WarmupTasks are not supported yet.' : null
+}
+
+function findSourcePatterns(request: Request): string | null {
   const hasRegex = request.topology?.subtopologies.some((each) => each.sourceTopicRegex.length > 0)
   return hasRegex === true ? 'Regular expressions for source topics are not supported yet.' : null
 }
 
 function validateEpochFields(request: Request): string | null {
   const { memberEpoch } = request
-  if (memberEpoch === STATIC_LEAVE_EPOCH) return "InstanceId can't be null."
+  if (memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null) {
+    return "InstanceId can't be null."
+  }
   if (memberEpoch < STATIC_LEAVE_EPOCH) {
     return `MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`
   }
@@ -81,6 +91,14 @@ function validateEpochFields(request: Request): string | null {
   if (request.standbyTasks?.length !== 0) return 'StandbyTasks must be empty when (re-)joining.'
   if (request.warmupTasks?.length !== 0) return 'WarmupTasks must be empty when (re-)joining.'
   return request.topology === null ? 'Topology must be non-null when (re-)joining.' : null
+}
+
+function validateOffsets(offsets: Request['taskOffsets']): GroupError | null {
+  const task = findRepeated(
+    (offsets ?? []).map((each) => `${each.subtopologyId} and partition ${each.partition}`),
+  )
+  if (task === undefined) return null
+  return invalidRequest(`Task offsets contain a duplicate entry for subtopology ${task}.`)
 }
 
 /** Kafka makes only the first check. It fails with UNKNOWN_SERVER_ERROR where the others apply. */

@@ -14,6 +14,11 @@ export interface Task extends TaskId {
   readonly epoch: number
 }
 
+/** The sum of a task's changelog offsets. */
+export interface TaskOffset extends TaskId {
+  readonly offset: number
+}
+
 /** Tasks by `taskKey`. */
 export type Tasks = ReadonlyMap<string, Task>
 
@@ -80,7 +85,7 @@ export function tasksText(tasks: Tasks): string {
   return JSON.stringify([...tasks].map(([key, { epoch }]) => `${key}@${epoch}`).sort())
 }
 
-function compareTasks(a: TaskId, b: TaskId): number {
+export function compareTasks(a: TaskId, b: TaskId): number {
   if (a.subtopologyId === b.subtopologyId) return a.partition - b.partition
   return a.subtopologyId < b.subtopologyId ? -1 : 1
 }

@@ -20,7 +20,7 @@ import { readPartition, type PartitionRead, type PartitionReader } from './parti
 import type { ReplicaSelector } from './replica-selector.ts'
 
 /** First Fetch version that lets a consumer read from a follower (KIP-392). */
-const FOLLOWER_READ_VERSION = 11
+export const FOLLOWER_READ_VERSION = 11
 
 export interface FetchServiceOptions {
   readonly purgatory: Purgatory

@@ -59,6 +59,16 @@ export interface CoordinatorEvents {
    * `streams-heartbeat`, `commit` or `txn-commit` request.
    */
   'group.request-refused': { group: string; request: string; errorCode: number }
+  /**
+   * A share group archived records of this partition without writing them to its dead letter queue.
+   */
+  'group.dead-letters-dropped': {
+    group: string
+    topic: string
+    partition: number
+    records: number
+    reason: string
+  }
   /** The transaction coordinator stored a transaction's state. */
   'transaction.state-changed': {
     transactionalId: string

@@ -6,7 +6,9 @@ import {
 } from '../../../broker/group/group-coordinator.ts'
 import {
   DEFAULT_GROUP_CONFIG,
+  groupListSettings,
   groupSettings,
+  type GroupListSetting,
   type GroupConfig,
   type GroupSetting,
 } from '../../../broker/group/group-config.ts'
@@ -112,6 +114,7 @@ export class GroupWorld {
   leaderEpoch = 1
   /** Group configs, by group ID. */
   readonly overrides = new Map<string, ReadonlyMap<string, string>>()
+  readonly listSettingOf: GroupListSetting
   readonly settingOf: GroupSetting
   /** A stub transaction coordinator that verifies every transaction. */
   verifyTransaction: GroupCoordinatorOptions['verifyTransaction'] = (_partition, _producer, done) =>
@@ -132,6 +135,7 @@ export class GroupWorld {
     const properties =
       options.properties === undefined ? PROPERTIES : brokerConfig(options.properties)
     this.settingOf = groupSettings(properties, (id) => this.overrides.get(id) ?? new Map())
+    this.listSettingOf = groupListSettings(properties, (id) => this.overrides.get(id) ?? new Map())
     this.log = new MemoryCoordinatorLog(this.world.node('broker1').ports.clock)
     this.coordinator = this.newCoordinator()
     if (options.isIdle === true) return
@@ -160,6 +164,7 @@ export class GroupWorld {
       events,
       config: this.config,
       settingOf: this.settingOf,
+      listSettingOf: this.listSettingOf,
       topics: this.#options.topics ?? KNOWN_TOPICS,
       verifyTransaction: (partition, producer, done) =>
         this.verifyTransaction(partition, producer, done),
@@ -200,6 +205,7 @@ export class GroupWorld {
     const topics = this.#options.topics ?? KNOWN_TOPICS
     const surroundings = {
       config: this.config,
+      listSettingOf: this.listSettingOf,
       settingOf: this.settingOf,
       topics,
       hashes: new TopicHashes(topics),

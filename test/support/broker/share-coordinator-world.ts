@@ -94,7 +94,7 @@ export class ShareCoordinatorWorld {
   }
 
   /** `ERROR`, or `STATE-EPOCH from START: BATCHES`. */
-  read(leaderEpoch = -1, partition = 0): string[] {
+  read(leaderEpoch = 0, partition = 0): string[] {
     const reported: string[] = []
     this.coordinator.readState(
       {

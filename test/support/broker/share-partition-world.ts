@@ -16,6 +16,7 @@ export interface SharePartitionWorldOptions {
   readonly countLimit?: number
   readonly maxLocks?: number
   readonly lockMs?: number
+  readonly deadLetterTopic?: string
 }
 
 /** A share partition with scripted log reads and a persister that the test can delay. */
@@ -24,6 +25,9 @@ export class SharePartitionWorld {
   readonly share: SharePartition
   /** The persisted writes, formatted as `from START complete COUNT: BATCHES`. */
   readonly written: string[] = []
+  /** Formatted as `OFFSETxCOUNT CAUSE`. */
+  readonly deadLetters: string[] = []
+  readonly #deadLetterWrites: (() => void)[] = []
   mayRenew = true
   isHeld = false
   writeError: ErrorCode = ErrorCode.NONE
@@ -50,6 +54,14 @@ export class SharePartitionWorld {
         mayRenew: () => this.mayRenew,
         isCommittedOnly: () => false,
         autoOffsetReset: () => 'latest',
+        deadLetterTopic: () => options.deadLetterTopic ?? null,
+        copiesDeadLetters: () => false,
+      },
+      writeDeadLetters: (letters, done) => {
+        for (const { offset, deliveryCount, isRejected } of letters) {
+          this.deadLetters.push(`${offset}x${deliveryCount} ${isRejected ? 'rejected' : 'limit'}`)
+        }
+        this.#deadLetterWrites.push(done)
       },
       initialOffset: () => 100,
       onChange: () => (this.changes += 1),
@@ -59,6 +71,10 @@ export class SharePartitionWorld {
 
   get window(): ShareWindow {
     return present(this.share.window, 'a loaded share partition')
+  }
+
+  finishDeadLetters(): void {
+    for (const done of this.#deadLetterWrites.splice(0)) done()
   }
 
   /** Acquires records from batches such as `0-4 5-9`. Returns ranges such as `0-9x1`. */

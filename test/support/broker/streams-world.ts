@@ -35,9 +35,9 @@ export class StreamsWorld extends GroupWorld {
   }
 
   send(request: HeartbeatFields) {
-    return this.call(streamsGroupHeartbeatApi, 0, request, (coordinator, decoded, respond) =>
+    return this.call(streamsGroupHeartbeatApi, 1, request, (coordinator, decoded, respond) =>
       coordinator.streamsGroupHeartbeat(
-        { clientId: 'client', clientHost: '/127.0.0.1', request: decoded },
+        { version: 1, clientId: 'client', clientHost: '/127.0.0.1', request: decoded },
         ({ response }) => respond(response),
       ),
     ).response

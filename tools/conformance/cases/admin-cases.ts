@@ -163,6 +163,13 @@ function alterCases(topic: string): readonly TestCase[] {
         [BROKER_RESOURCE, 'one', 'log.cleaner.threads', '1'],
         [GROUP_RESOURCE, 'g', 'consumer.session.timeout.ms', '1'],
         [GROUP_RESOURCE, '', 'consumer.session.timeout.ms', '50000'],
+        [GROUP_RESOURCE, 'g', 'streams.num.standby.replicas', '9'],
+        [GROUP_RESOURCE, 'g', 'streams.task.offset.interval.ms', '1'],
+        [GROUP_RESOURCE, 'g', 'streams.assignor.name', 'none'],
+        [GROUP_RESOURCE, 'g', 'streams.rack.aware.assignment.tags', 'zone, zone'],
+        [GROUP_RESOURCE, 'g', 'errors.deadletterqueue.topic.name', '__dlq'],
+        [GROUP_RESOURCE, 'g', 'errors.deadletterqueue.copy.record.enable', 'yes'],
+        [GROUP_RESOURCE, 'g-{c}', 'errors.deadletterqueue.topic.name', 'not a topic'],
         [16, 'm', 'interval.ms', '1'],
         [16, '', 'interval.ms', '1000'],
       ] as const

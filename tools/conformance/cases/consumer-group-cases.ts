@@ -168,6 +168,11 @@ export const CONSUMER_GROUP_DESCRIBE_CASES: readonly TestCase[] = [
   after('a stable group', [CONSUMER_JOINED], described),
   after('an empty group', [CONSUMER_JOINED, CONSUMER_LEFT], described),
   after('a static member', [STATIC_JOINED], described),
+  after(
+    'a member that changed its assignor',
+    [CONSUMER_JOINED, { ...CONSUMER_JOINED, body: { ...staying, serverAssignor: 'range' } }],
+    described,
+  ),
   after('a classic group', [CLASSIC_JOINED], described),
   after('with operations', [CONSUMER_JOINED], { ...described, includeAuthorizedOperations: true }),
   after('of illegal names', [], { ...described, groupIds: ['', 'none', 'none'] }),

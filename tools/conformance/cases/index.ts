@@ -103,6 +103,7 @@ const CASES_BY_API: ReadonlyMap<number, readonly TestCase[]> = new Map([
   [90, share.DESCRIBE_SHARE_OFFSETS_CASES],
   [91, share.ALTER_SHARE_OFFSETS_CASES],
   [92, share.DELETE_SHARE_OFFSETS_CASES],
+  [93, streams.TOPOLOGY_DESCRIPTION_CASES],
   [94, cluster.UNREGISTER_CONTROLLER_CASES],
 ])
 

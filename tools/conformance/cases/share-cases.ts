@@ -61,6 +61,11 @@ export const DELETE_STATE_CASES: readonly TestCase[] = [
 export const STATE_SUMMARY_CASES: readonly TestCase[] = [
   { name: 'written before', body: stateBody({ leaderEpoch: 2 }), before: [initialized(), written] },
   named('never begun', stateBody({ leaderEpoch: 2 })),
+  named('after a write with a lower count', stateBody({ leaderEpoch: 2 }), [
+    initialized(),
+    written,
+    { ...written, body: stateBody({ ...WRITTEN, deliveryCompleteCount: 1 }) },
+  ]),
 ]
 
 const joinBody: Body = {
@@ -93,6 +98,10 @@ export const SHARE_DESCRIBE_CASES: readonly TestCase[] = [
     body: { groupIds: [GROUP], includeAuthorizedOperations: false },
     before: [joined],
   },
+  named('of an empty group', { groupIds: [GROUP] }, [
+    joined,
+    { key: 76, version: 1, body: { ...joinBody, memberEpoch: -1 } },
+  ]),
   named('of an unknown group', { groupIds: ['share-nothing'], includeAuthorizedOperations: true }),
 ]
 

@@ -150,6 +150,60 @@ const TOPOLOGY_CASES: readonly TestCase[] = [
   after('another topology', [JOINED, LEFT], joinWith(withChangelog())),
 ]
 
+const joiningStatic: Body = { ...joining, instanceId: 'static', userEndpoint: ENDPOINT }
+const restarted: Body = { ...joiningStatic, memberId: 'member-b' }
+const leavingStatic: Body = { ...staying, instanceId: 'static', memberEpoch: -2 }
+const STATIC_JOINED = joined(joiningStatic)
+const STATIC_LEFT = [STATIC_JOINED, sent(leavingStatic)]
+const offsetOf = (partition: number, offset: number): Body => ({
+  subtopologyId: '0',
+  partition,
+  offset,
+})
+const reporting: Body = {
+  ...staying,
+  taskOffsets: [offsetOf(1, 7), offsetOf(0, 5)],
+  taskEndOffsets: [offsetOf(0, 9)],
+}
+
+/** For behaviour that an older release rejects during the setup. */
+function since44(cases: readonly TestCase[]): readonly TestCase[] {
+  return cases.map((each) => ({ ...each, since: '4.4' }))
+}
+
+const STATIC_MEMBER_CASES = since44([
+  after('a temporary leave', [STATIC_JOINED], leavingStatic),
+  after('a final leave', [STATIC_JOINED], { ...leavingStatic, memberEpoch: -1 }),
+  after('a leave of another instance', [STATIC_JOINED], { ...leavingStatic, instanceId: 'x' }),
+  after('an instance ID that is in use', [STATIC_JOINED], restarted),
+  after('a restarted instance', STATIC_LEFT, restarted),
+  after('a restart with the same member ID', STATIC_LEFT, joiningStatic),
+  after('a restart without an endpoint', STATIC_LEFT, { ...restarted, userEndpoint: null }),
+  after('a restart in another process', STATIC_LEFT, { ...restarted, processId: 'process-b' }),
+  after('a replaced instance', [...STATIC_LEFT, sent(restarted)], {
+    ...staying,
+    instanceId: 'static',
+  }),
+])
+
+const SETTING_CASES = since44([
+  after('task offsets', [JOINED], reporting),
+  after('a repeated task offset', [JOINED], {
+    ...staying,
+    taskEndOffsets: [offsetOf(0, 1), offsetOf(0, 2)],
+  }),
+  after(
+    'missing client tags',
+    configured('streams.rack.aware.assignment.tags', 'zone,cluster,row'),
+    joining,
+  ),
+  after(
+    'new rack-aware tags',
+    [JOINED, ...configured('streams.rack.aware.assignment.tags', 'zone')],
+    staying,
+  ),
+])
+
 export const STREAMS_HEARTBEAT_CASES: readonly TestCase[] = [
   { name: 'the first member', body: { ...joining, userEndpoint: ENDPOINT } },
   { name: 'a member', before: [JOINED], body: owning('0', [0]) },
@@ -185,6 +239,8 @@ export const STREAMS_HEARTBEAT_CASES: readonly TestCase[] = [
   after('an empty classic group', [CLASSIC_JOINED, CLASSIC_LEFT], joining),
   after('an empty consumer group', [CONSUMER_JOINED, CONSUMER_LEFT], joining),
   ...TOPOLOGY_CASES,
+  ...STATIC_MEMBER_CASES,
+  ...SETTING_CASES,
   after(
     'a changelog topic that cannot be created',
     [
@@ -209,6 +265,48 @@ const JOIN_OF_REPARTITIONED = joinWith(
   ),
 )
 const TWO_TASKS = joinWith(subtopology('0', { sourceTopics: ['two'] }))
+
+const node = (name: string, nodeType: number, fields: Body = {}): Body => ({
+  name,
+  nodeType,
+  sourceTopics: [],
+  sinkTopic: null,
+  stores: [],
+  successors: [],
+  ...fields,
+})
+const SOURCE = node('in', 1, { sourceTopics: ['data', 'data'], successors: ['count'] })
+const PROCESSOR = node('count', 2, { stores: ['counts'], successors: ['out'], sinkTopic: 'x' })
+const SINK = node('out', 3, { sinkTopic: 'wide' })
+const description: Body = {
+  groupId: GROUP,
+  memberId: 'member-a',
+  topologyEpoch: 1,
+  topologyDescription: {
+    subtopologies: [{ subtopologyId: '0', nodes: [SOURCE, PROCESSOR, SINK] }],
+    globalStores: [{ source: SOURCE, processor: PROCESSOR }],
+  },
+}
+const DESCRIBED: Step = { key: 93, version: 0, body: description }
+const withDescription: Body = { ...described, includeTopologyDescription: true }
+
+export const TOPOLOGY_DESCRIPTION_CASES: readonly TestCase[] = [
+  { name: 'a member', before: [JOINED], body: description },
+  after('an unknown group', [], description),
+  after('a consumer group', [CONSUMER_JOINED], description),
+  after('a member that left', [JOINED, LEFT], description),
+]
+
+/** The second member has the standby of the only task, and then the first member leaves. */
+const STANDBY_PROMOTED: readonly Step[] = [
+  ...IMMEDIATE,
+  ...configured('streams.num.standby.replicas', '1'),
+  joined(joinWith(withChangelog())),
+  READY,
+  joined({ ...joinWith(withChangelog()), memberId: 'member-b', processId: 'process-b' }),
+  LEFT,
+  sent({ ...staying, memberId: 'member-b' }),
+]
 
 export const STREAMS_DESCRIBE_CASES: readonly TestCase[] = [
   { name: 'an unknown group', body: described },
@@ -247,6 +345,21 @@ export const STREAMS_DESCRIBE_CASES: readonly TestCase[] = [
     ],
     described,
   ),
+  after('a promoted standby task', STANDBY_PROMOTED, described),
+  ...since44([
+    after('a static member that left', STATIC_LEFT, described),
+    after('a restarted static member', [...STATIC_LEFT, sent(restarted)], described),
+    after('task offsets', [JOINED, sent(reporting)], described),
+    after('a missing description', [JOINED], withDescription),
+    after('a description', [JOINED, DESCRIBED], withDescription),
+    after('a description that is not requested', [JOINED, DESCRIBED], described),
+    after('the description of an empty group', [JOINED, DESCRIBED, LEFT], withDescription),
+    after(
+      'the description of a deleted group',
+      [JOINED, DESCRIBED, LEFT, { key: 42, version: 2, body: { groupsNames: [GROUP] } }, JOINED],
+      withDescription,
+    ),
+  ]),
   after('a consumer group', [CONSUMER_JOINED], described),
   after('with operations', [JOINED], { ...described, includeAuthorizedOperations: true }),
   after('illegal names', [], { ...described, groupIds: ['', 'none', 'none'] }),

@@ -332,7 +332,7 @@ describe('a change of broker configs', () => {
   it('is allowed for exactly the dynamic configs', () => {
     const names = [...brokerConfigDef.keys.keys()]
     const canChange = (name: string) => isDynamic(name, Release.of(null))
-    expect(names.filter(canChange).length).toBe(102)
+    expect(names.filter(canChange).length).toBe(107)
     expect(['log.retention.hours', 'num.partitions', 'fetch.max.bytes'].some(canChange)).toBe(false)
   })
 })

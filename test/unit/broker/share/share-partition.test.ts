@@ -251,3 +251,78 @@ describe('the start of the log', () => {
     expect(world.acquire('a', '20-24')).toBe('20-24x1')
   })
 })
+
+describe('with a dead letter queue', () => {
+  const deadLetterTopic = 'dlq.foo'
+
+  it('persists ARCHIVING before it writes the records, and holds the start offset until then', () => {
+    const world = new SharePartitionWorld({ deadLetterTopic })
+    world.acquire('a', '0-2')
+    world.isHeld = true
+    const responses = world.acknowledge('a', 0, 2, [REJECT, 0, ACCEPT])
+    expect(world.deadLetters).toEqual([])
+
+    world.isHeld = false
+    world.respond()
+    expect([responses, world.deadLetters]).toEqual([['NONE'], ['0x1 rejected']])
+    expect(world.state()).toBe('0..2 [0-0:3x1 1-1:4x1 2-2:2x1]')
+
+    world.finishDeadLetters()
+    expect(world.written).toEqual([
+      'from 0 complete 2: 0-0:3x1 1-1:4x1 2-2:2x1',
+      'from 0 complete 3: 0-0:4x1',
+    ])
+    expect(world.state()).toBe('3..3 []')
+  })
+
+  it.each<[string, (world: SharePartitionWorld) => unknown, string]>([
+    ['rejected', (world) => world.acknowledge('a', 0, 0, [REJECT]), 'rejected'],
+    ['released', (world) => world.acknowledge('a', 0, 0, [RELEASE]), 'limit'],
+    ['left behind', (world) => world.release('a'), 'limit'],
+    ['not acknowledged in time', (world) => world.world.runFor(30_001), 'limit'],
+  ])('writes a record that is %s on its last delivery', (_, end, cause) => {
+    const world = new SharePartitionWorld({ deadLetterTopic, countLimit: 1 })
+    world.acquire('a', '0-0')
+    end(world)
+
+    expect(world.deadLetters).toEqual([`0x1 ${cause}`])
+  })
+
+  it('writes nothing for a rejection that could not be persisted', () => {
+    const world = new SharePartitionWorld({ deadLetterTopic })
+    world.acquire('a', '0-1')
+    world.writeError = ErrorCode.COORDINATOR_NOT_AVAILABLE
+    world.acknowledge('a', 0, 1, [REJECT])
+
+    expect([world.deadLetters, world.state()]).toEqual([[], '0..1 [0-1:1x1]'])
+  })
+
+  it('writes a record whose last lock expires during a failed acknowledgement', () => {
+    const world = new SharePartitionWorld({ deadLetterTopic, countLimit: 1 })
+    world.acquire('a', '0-0')
+    world.writeError = ErrorCode.COORDINATOR_NOT_AVAILABLE
+    world.isHeld = true
+    world.acknowledge('a', 0, 0, [ACCEPT])
+    world.world.runFor(30_001)
+    world.respond()
+
+    expect(world.deadLetters).toEqual(['0x1 limit'])
+  })
+
+  it('resumes from the state of an earlier leader, without delivering the records again', () => {
+    const world = new SharePartitionWorld({ deadLetterTopic, persisted: '0-0:3x1 1-1:3x5' })
+
+    expect(world.deadLetters).toEqual(['0x1 rejected', '1x5 limit'])
+    expect(world.acquire('a', '0-2')).toBe('2-2x1')
+  })
+
+  it('finishes after the last member has disconnected', () => {
+    const world = new SharePartitionWorld({ deadLetterTopic })
+    world.acquire('a', '0-0')
+    world.acknowledge('a', 0, 0, [REJECT])
+    world.share.fence()
+    world.finishDeadLetters()
+
+    expect(world.written.at(-1)).toBe('from 0 complete 1: 0-0:4x1')
+  })
+})

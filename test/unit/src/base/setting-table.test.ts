@@ -11,6 +11,9 @@ const ROOT = join(import.meta.dirname, '../../../..')
 const NOT_READERS =
   /(setting-table|config-keys|config-rules|tiered-storage|dynamic-constraints|topic-config-synonyms|worker-settings|client-config|java-settings)\.ts$/
 
+/** The code reads this setting for its one accepted value. */
+const BUILT_IN_PLUGIN = 'group.streams.topology.description.plugin.class'
+
 function sourceOf(...patterns: string[]): string {
   return globSync(patterns, { cwd: ROOT })
     .filter((file) => !NOT_READERS.test(file))
@@ -26,8 +29,7 @@ const WORKER = SHARED + sourceOf('connect/!(mirror)/**/*.ts', 'src/client/**/*.t
 const BUILT_NAMES: readonly (readonly [RegExp, string, string?])[] = [
   [/^compression\.\w+\.level$/, '`compression.${type}.level`'],
   [/^group\.((?:consumer|share|streams)\..+)$/, '`group.${name}`', '$1'],
-  [/^group\.(consumer|share|streams)\.min\.(.+)$/, '`group.${kind}.min.${rest}`', '$1.$2'],
-  [/^group\.(consumer|share|streams)\.max\.(.+)$/, '`group.${kind}.max.${rest}`', '$1.$2'],
+  [/^group\.(consumer|share|streams)\.(?:min|max)\.(.+)$/, '`.${end}.`', '$1.$2'],
   [/^((?:\w+\.)*quota)\.window\.num$/, '`${prefix}.window.num`', '$1'],
   [/^((?:\w+\.)*quota)\.window\.size\.seconds$/, '`${prefix}.window.size.seconds`', '$1'],
   [/^(leader|follower)\.replication\.throttled\.rate$/, '}.replication.throttled.rate`'],
@@ -71,7 +73,7 @@ describe.each(['broker', 'topic', 'group', 'worker'] as const)('the %s settings'
   it('are not read by the code if they are unsupported', () => {
     // A rejected setting stops start-up, and the TLS code may reject it again for clients.
     const ignored = withSupport('unsupported').filter(
-      (name) => settingRowOf(scope, name)?.isRejected !== true,
+      (name) => settingRowOf(scope, name)?.isRejected !== true && name !== BUILT_IN_PLUGIN,
     )
     expect(ignored.filter((name) => isRead(scope, name))).toEqual([])
   })

@@ -24,7 +24,7 @@ function stateful(name: string, more: readonly Grant[]): Row {
   }
 }
 
-const ROWS: readonly Row[] = [
+export const STREAMS_ROWS: readonly Row[] = [
   { key: 88, name: 'one source topic', needs: READ_DATA, body: reading('data') },
   { key: 88, name: 'mixed topics', holds: READ_DATA, body: reading('data', 'secret'), denials: 1 },
   stateful('an internal topic without CREATE', []),
@@ -46,7 +46,11 @@ const ROWS: readonly Row[] = [
     denials: 2,
     hides: 'secret',
   },
+  {
+    key: 93,
+    name: 'one group',
+    needs: [group('READ', GROUP)],
+    before: [joined(reading('data'))],
+    body: { groupId: GROUP, memberId: 'member-a', topologyEpoch: 1 },
+  },
 ]
-
-/** The schemas also define version 1, which is not served. */
-export const STREAMS_ROWS: readonly Row[] = ROWS.map((row) => ({ ...row, maxVersion: 0 }))

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { Release } from '../../../../../broker/release/release.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import {
   ConsumerClient,
@@ -39,7 +40,7 @@ describe('a static member of a consumer group', () => {
     ['4.3', ErrorCode.GROUP_MAX_SIZE_REACHED],
   ])('that returns to a full group of Kafka %s gets error %i', (release, errorCode) => {
     const world = new GroupWorld({
-      config: { consumerMaxSize: 1, readmitsStaticMembers: release === '4.4' },
+      config: { consumerMaxSize: 1, rules: Release.of(release).rules },
     })
     const member = new ConsumerClient(world, 'a', STATIC)
     settle([member])

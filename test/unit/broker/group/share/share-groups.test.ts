@@ -2,9 +2,16 @@
 // coordinator.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
+import { resolveRules } from '../../../../../broker/release/rules.ts'
 import { ErrorCode, errorName } from '../../../../../src/wire/error-codes.ts'
 import type { ShareGroupHeartbeatRequest } from '../../../../../src/wire/messages/76-share-group-heartbeat.ts'
-import { FOO_ID, GroupWorld } from '../../../../support/broker/group-world.ts'
+import {
+  directoryOf,
+  FOO_ID,
+  GroupWorld,
+  knownTopic,
+  type GroupWorldOptions,
+} from '../../../../support/broker/group-world.ts'
 
 const PROPERTIES = { 'group.share.assignment.interval.ms': '0' }
 
@@ -15,10 +22,16 @@ class ShareWorld extends GroupWorld {
   /** The stub's responses by partition. */
   readonly starts = new Map<number, number>()
 
-  constructor() {
-    super({ properties: PROPERTIES })
+  /** The start offsets that partitions were initialized with. */
+  readonly initialOffsets: unknown[] = []
+
+  constructor(options: GroupWorldOptions = {}) {
+    super({ ...options, properties: PROPERTIES })
     this.shareStates = {
-      request: (name, { partition }, _request, done) => {
+      request: (name, { partition }, request, done) => {
+        if (name === 'initialize' && 'startOffset' in request) {
+          this.initialOffsets.push(request.startOffset)
+        }
         this.requested.push(`${name} ${partition}`)
         const startOffset = this.starts.get(partition) ?? -1
         const count = startOffset === -1 ? -1 : 2
@@ -64,6 +77,20 @@ describe('members', () => {
     expect(world.beat('b', 0)).toBe('4: 5,6,7,8,9')
     expect(world.beat('a', 3)).toBe('4: 0,1,2,3,4')
     world.expectReplayed()
+  })
+
+  it.each([
+    ['4.4', 0],
+    ['4.3', -1],
+  ] as const)('of Kafka %s start an added partition at offset %i', (release, startOffset) => {
+    const topics = [knownTopic('foo', FOO_ID, 1)]
+    const config = { rules: resolveRules(release) }
+    const world = new ShareWorld({ topics: directoryOf(topics), config })
+    world.beat('a', 0)
+    topics[0] = knownTopic('foo', FOO_ID, 2)
+    world.beat('a', 2)
+
+    expect(world.initialOffsets).toEqual([-1, startOffset])
   })
 
   it('wait if initialization fails, until it is retried', () => {

@@ -1,7 +1,9 @@
-// Apache Kafka wrote the log in the vector when it received the same requests.
+// Apache Kafka wrote the log in the vector when it received the same requests, from the first
+// join to the deletion.
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { TARGET } from '../../../../../broker/group/streams/streams-records.ts'
+import { resolveRules } from '../../../../../broker/release/rules.ts'
 import { coordinatorKeyType } from '../../../../../src/wire/coordinator-record.ts'
 import { deleteGroupsApi } from '../../../../../src/wire/messages/42-delete-groups.ts'
 import {
@@ -12,7 +14,6 @@ import {
 import { knownTopic } from '../../../../support/broker/group-world.ts'
 import { StreamsWorld, thread } from '../../../../support/broker/streams-world.ts'
 
-const VECTOR = new URL('../../../../vectors/streams-group-log.json', import.meta.url)
 /** The version and the assignment epoch. The assignment timestamp follows. */
 const TARGET_PREFIX_BYTES = 6
 
@@ -22,12 +23,16 @@ function hexOf({ key, value }: DecodedRecord): string {
   return `${key!.toString('hex')} ${compared?.toString('hex') ?? 'tombstone'}`
 }
 
-it('writes the same records as Apache Kafka, from the first join to the deletion', () => {
-  const { topicIds, log } = JSON.parse(readFileSync(VECTOR, 'utf8')) as {
+it.each(['4.3', '4.4'] as const)('writes the same records as Apache Kafka %s', (release) => {
+  const vector = new URL(`../../../../vectors/streams-group-log-${release}.json`, import.meta.url)
+  const { topicIds, log } = JSON.parse(readFileSync(vector, 'utf8')) as {
     readonly topicIds: Readonly<Record<string, string>>
     readonly log: string
   }
-  const world = new StreamsWorld({ properties: { 'group.streams.num.standby.replicas': '1' } })
+  const world = new StreamsWorld({
+    config: { rules: resolveRules(release) },
+    properties: { 'group.streams.num.standby.replicas': '1' },
+  })
   world.setTopics(...Object.entries(topicIds).map(([name, id]) => knownTopic(name, id, 4)))
   const clientTags = [{ key: 'zone', value: 'z' }]
   const [a, b] = [thread('a', { userEndpoint: { host: 'a', port: 1 }, clientTags }), thread('b')]
