@@ -37,6 +37,8 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/verifiable-producer.ts')).verifiableProducerCommand(),
     'verifiable-consumer': async () =>
       (await import('./commands/verifiable-consumer.ts')).verifiableConsumerCommand(),
+    'console-share-consumer': async () =>
+      fromTool((await import('./commands/console-share-consumer.ts')).consoleShareConsumerTool),
     'get-offsets': async () => fromTool((await import('./commands/get-offsets.ts')).getOffsetsTool),
     'delete-records': async () =>
       fromTool((await import('./commands/delete-records.ts')).deleteRecordsTool),

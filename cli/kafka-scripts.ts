@@ -29,6 +29,10 @@ export const MISSING_SCRIPTS: Readonly<Record<string, string>> = {
     'Kafkette has no shell for the metadata log; print it with "kafkette dump-log --cluster-metadata-decoder --files FILE"',
   'kafka-replica-verification':
     'Kafka has deprecated it; "kafkette topics --describe --under-replicated-partitions" lists the replicas that are behind',
+  'kafka-share-consumer-perf-test':
+    'Kafkette has no performance test for share groups; run the Java tool against its brokers, or use "kafkette consumer-perf-test"',
+  'kafka-verifiable-share-consumer':
+    'Only the system tests of Kafka use it; to see deliveries, run "kafkette console-share-consumer --formatter-property print.delivery=true"',
   trogdor:
     'Trogdor needs a JVM; run workloads with "kafkette bench", and faults with "kafkette chaos"',
   'kafka-consumer-offset-checker': `${REMOVED}; use "kafkette consumer-groups --describe"`,

@@ -7,7 +7,7 @@ cd "$1"
 mkdir -p opt/kafka/bin usr/local/bin etc/kafka/docker etc/confluent/docker opt/bitnami/scripts/kafka
 
 for tool in acls broker-api-versions client-metrics cluster configs console-consumer \
-  console-producer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
+  console-producer console-share-consumer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
   features get-offsets groups leader-election log-dirs metadata-quorum mirror-maker \
   producer-perf-test reassign-partitions share-groups storage streams-groups topics \
   streams-application-reset transactions; do

@@ -1,4 +1,5 @@
 import { CONSUMER_OPTIONS } from '../console/consumer-flags.ts'
+import { consumerSource } from '../console/record-sources.ts'
 import type { PlainTool } from '../kafka-tool.ts'
 
 export const consoleConsumerTool: PlainTool = {
@@ -11,6 +12,6 @@ export const consoleConsumerTool: PlainTool = {
     const { consumerPlan } = await import('../console/consumer-options.ts')
     const plan = consumerPlan(options, io)
     const { runConsumer } = await import('../console/run-consumer.ts')
-    return runConsumer(plan, io)
+    return runConsumer(plan, consumerSource, io)
   },
 }

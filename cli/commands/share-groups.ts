@@ -18,7 +18,7 @@ const ACTIONS = {
 export const shareGroupsTool: PlainTool = {
   name: 'share-groups',
   summary: 'Manage share groups and their offsets (kafka-share-groups.sh).',
-  about: 'This tool helps to list, describe, reset and delete share groups.',
+  about: 'This tool helps to list, describe, delete and manage the offsets of share groups.',
   options: SHARE_GROUP_OPTIONS,
   run: (options, io) => {
     checkShareGroupOptions(options)

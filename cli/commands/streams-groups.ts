@@ -24,7 +24,7 @@ const ACTIONS = {
 export const streamsGroupsTool: PlainTool = {
   name: 'streams-groups',
   summary: 'Manage streams groups, their offsets and internal topics (kafka-streams-groups.sh).',
-  about: 'This tool helps to list, describe, reset and delete streams groups.',
+  about: 'This tool helps to list, describe, delete and manage the offsets of streams groups.',
   options: STREAMS_GROUP_OPTIONS,
   run: (options, io) => {
     checkStreamsGroupOptions(options)

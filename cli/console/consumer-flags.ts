@@ -5,8 +5,8 @@ export const DEFAULT_FORMATTER = 'org.apache.kafka.tools.consumer.DefaultMessage
 
 const FORMATTER_PROPERTIES =
   'A formatter property as key=value; may be repeated:\n' +
-  ' print.timestamp=true|false\n print.key=true|false\n print.offset=true|false\n print.epoch=true|false\n' +
-  ' print.partition=true|false\n print.headers=true|false\n print.value=true|false\n' +
+  ' print.timestamp=true|false\n print.key=true|false\n print.offset=true|false\n print.delivery=true|false\n' +
+  ' print.epoch=true|false\n print.partition=true|false\n print.headers=true|false\n print.value=true|false\n' +
   ' key.separator=<key.separator>\n line.separator=<line.separator>\n headers.separator=<headers.separator>\n' +
   ' null.literal=<null.literal>\n key.deserializer=<key.deserializer>\n' +
   ' value.deserializer=<value.deserializer>\n headers.deserializer=<headers.deserializer>\n' +
@@ -52,4 +52,24 @@ export const CONSUMER_OPTIONS: readonly OptionSpec[] = [
   option('consumer-property', 'DEPRECATED: use --command-property.', 'consumer_prop'),
   option('command-config', 'A properties file for the consumer.', 'config file'),
   option('consumer.config', 'DEPRECATED: use --command-config.', 'config file'),
+]
+
+const CONSUMER_ONLY = new Set([
+  'include',
+  'partition',
+  'offset',
+  'from-beginning',
+  'group',
+  'isolation-level',
+  'skip-message-on-error',
+  'consumer.config',
+])
+
+export const SHARE_CONSUMER_OPTIONS: readonly OptionSpec[] = [
+  ...CONSUMER_OPTIONS.filter(({ name }) => !CONSUMER_ONLY.has(name)),
+  option('consumer-config', 'DEPRECATED: use --command-config.', 'config file'),
+  option('group', 'Share group ID (default: console-share-consumer).', 'share group id'),
+  flag('reject', 'Reject each record, which sends it to the dead letter queue if there is one.'),
+  flag('release', 'Release each record, so that it is delivered again.'),
+  flag('reject-message-on-error', 'Reject records that cannot be formatted.'),
 ]

@@ -1,11 +1,12 @@
 import { randomInt } from 'node:crypto'
 import type { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
-import type { Properties } from '../../src/client/index.ts'
+import type { AcknowledgeType, Properties } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
 import {
+  overrideSettings,
   parseEntries,
   settingsOfFile,
   withoutJavaOnly,
@@ -17,12 +18,24 @@ import { compilePatternOption } from './pattern-option.ts'
 import { schemaOptionsOf, type SchemaOptions } from './schema-options.ts'
 
 const GROUPS = 100_000
+const SHARE_CONSUMER = 'console-share-consumer'
 
 export type StartAt = 'earliest' | 'latest' | number
 
-export interface ConsumerPlan {
+/** The settings that the console consumer and the console share consumer have in common. */
+export interface ConsolePlan {
   readonly bootstrapServers: string
   readonly properties: Properties
+  /** Infinity means no limit. */
+  readonly maxMessages: number
+  readonly timeoutMs: number
+  /** What happens to a record that cannot be formatted. */
+  readonly onError: 'failing' | 'skipping' | 'rejecting'
+  readonly printsShutdown: boolean
+  readonly formatter: MessageFormatter | SchemaOptions
+}
+
+export interface ConsumerPlan extends ConsolePlan {
   readonly from:
     | { readonly kind: 'topic'; readonly topic: string }
     | { readonly kind: 'include'; readonly pattern: JavaPattern }
@@ -32,35 +45,74 @@ export interface ConsumerPlan {
         readonly partition: number
         readonly startAt: StartAt
       }
-  /** Infinity means no limit. */
-  readonly maxMessages: number
-  readonly timeoutMs: number
-  readonly skipsErrors: boolean
-  readonly printsShutdown: boolean
-  readonly formatter: MessageFormatter | SchemaOptions
+}
+
+export interface ShareConsumerPlan extends ConsolePlan {
+  readonly topic: string
+  readonly acknowledgeType: AcknowledgeType
 }
 
 /** Throws `UsageError`, `OptionError` or `ToolError` with Kafka's messages. */
 export function consumerPlan(options: ParsedOptions, io: ToolIo): ConsumerPlan {
   checkCombinations(options)
-  const old = (old: string, now: string): readonly string[] =>
-    withDeprecatedName(options, { old, now }, deprecated, io)
-  const formatterEntries = old('property', 'formatter-property')
-  const entries = parseEntries(old('consumer-property', 'command-property'))
-  const fromFile = settingsOfFile(old('consumer.config', 'command-config'))
-  const group = groupOf(options, [fromFile, entries])
+  const formatterEntries = valuesOf(options, 'property', 'formatter-property', io)
+  const entries = parseEntries(valuesOf(options, 'consumer-property', 'command-property', io))
+  const fromFile = settingsOfFile(valuesOf(options, 'consumer.config', 'command-config', io))
+  const group = groupOf(options, [fromFile, entries], 'command')
+  if (group !== null && options.has('partition')) {
+    throw new UsageError('Options group and partition cannot be specified together.')
+  }
+
+  return {
+    ...commonSettings(options),
+    properties: consumerProperties(options, { ...fromFile, ...entries }, group),
+    from: source(options),
+    onError: options.has('skip-message-on-error') ? 'skipping' : 'failing',
+    formatter: formatter(options, formatterEntries, io),
+  }
+}
+
+/** Throws `UsageError`, `OptionError` or `ToolError` with Kafka's messages. */
+export function shareConsumerPlan(options: ParsedOptions, io: ToolIo): ShareConsumerPlan {
+  const topic = options.value('topic')
+  if (topic === null) throw new UsageError('--topic is a required argument')
+  requireOptions(options, ['bootstrap-server'])
+  const types = (['reject', 'release'] as const).filter((name) => options.has(name))
+  if (types.length > 1) {
+    throw new UsageError('At most one of --reject and --release may be specified.')
+  }
+
+  const entries = parseEntries(valuesOf(options, 'consumer-property', 'command-property', io))
+  const fromFile = settingsOfFile(valuesOf(options, 'consumer-config', 'command-config', io))
+  const group = groupOf(options, [fromFile, entries], 'consumer') ?? SHARE_CONSUMER
+  const configured = withoutJavaOnly({ 'client.id': SHARE_CONSUMER, ...fromFile, ...entries })
+  const fixed = { 'group.id': group, 'share.acknowledgement.mode': 'explicit' }
+
+  return {
+    ...commonSettings(options),
+    properties: overrideSettings(configured, fixed, io),
+    topic,
+    acknowledgeType: types[0] ?? 'accept',
+    onError: options.has('reject-message-on-error') ? 'rejecting' : 'failing',
+    formatter: formatter(options, valuesOf(options, 'property', 'formatter-property', io), io),
+  }
+}
+
+function commonSettings(
+  options: ParsedOptions,
+): Omit<ConsolePlan, 'properties' | 'onError' | 'formatter'> {
   const maxMessages = options.number('max-messages') ?? -1
   const timeoutMs = options.number('timeout-ms') ?? -1
   return {
     bootstrapServers: options.value('bootstrap-server') ?? '',
-    properties: consumerProperties(options, { ...fromFile, ...entries }, group),
-    from: source(options),
     maxMessages: maxMessages === -1 ? Infinity : maxMessages,
     timeoutMs: timeoutMs >= 0 ? timeoutMs : Infinity,
-    skipsErrors: options.has('skip-message-on-error'),
     printsShutdown: options.has('enable-systest-events'),
-    formatter: formatter(options, formatterEntries, io),
   }
+}
+
+function valuesOf(options: ParsedOptions, old: string, now: string, io: ToolIo): readonly string[] {
+  return withDeprecatedName(options, { old, now }, deprecated, io)
 }
 
 function checkCombinations(options: ParsedOptions): void {
@@ -103,17 +155,18 @@ function startOf(options: ParsedOptions): StartAt {
 }
 
 /** The group ID from the flag, the file or the properties, which must all agree. */
-function groupOf(options: ParsedOptions, configured: readonly Properties[]): string | null {
+function groupOf(
+  options: ParsedOptions,
+  configured: readonly Properties[],
+  optionPrefix: string,
+): string | null {
   const named = [options.value('group'), ...configured.map((each) => each['group.id'] ?? null)]
   const groups = [...new Set(named.filter((group) => group !== null))]
   if (groups.length > 1) {
     throw new UsageError(
-      "The group ids provided in different places (directly using '--group', via '--command-property', or via " +
-        `'--command-config') do not match. Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
+      `The group ids provided in different places (directly using '--group', via '--${optionPrefix}-property', or via ` +
+        `'--${optionPrefix}-config') do not match. Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
     )
-  }
-  if (groups.length > 0 && options.has('partition')) {
-    throw new UsageError('Options group and partition cannot be specified together.')
   }
   return groups[0] ?? null
 }

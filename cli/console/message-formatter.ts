@@ -109,7 +109,7 @@ interface Column {
   readonly show: (record: ConsumerRecord, settings: Settings) => readonly Buffer[]
 }
 
-/** In output order. The delivery count and leader epoch are always reported as not present. */
+/** In output order. The leader epoch is always reported as not present. */
 const COLUMNS: readonly Column[] = [
   {
     name: 'print.timestamp',
@@ -120,7 +120,13 @@ const COLUMNS: readonly Column[] = [
   },
   { name: 'print.partition', show: ({ partition }) => [Buffer.from(`Partition:${partition}`)] },
   { name: 'print.offset', show: ({ offset }) => [Buffer.from(`Offset:${offset}`)] },
-  { name: 'print.delivery', show: () => [Buffer.from('Delivery:NOT_PRESENT')] },
+  {
+    name: 'print.delivery',
+    show: (record) => {
+      const count = 'deliveryCount' in record ? Number(record.deliveryCount) : 'NOT_PRESENT'
+      return [Buffer.from(`Delivery:${count}`)]
+    },
+  },
   { name: 'print.epoch', show: () => [Buffer.from('Epoch:NOT_PRESENT')] },
   { name: 'print.headers', show: headerBytes },
   { name: 'print.key', show: ({ key }, settings) => [shown(key, settings.key, settings)] },

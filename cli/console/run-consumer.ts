@@ -3,23 +3,29 @@ import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.
 import {
   createClient,
   isRetriableError,
-  type Consumer,
+  type Client,
   type ConsumerRecord,
+  type Properties,
 } from '../../src/client/index.ts'
 import { toolHost } from '../tool-host.ts'
 import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { INTERRUPTED_CLOSE_MS } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
-import type { ConsumerPlan } from './consumer-options.ts'
+import type { ConsolePlan } from './consumer-options.ts'
 import { FormatterUnavailableError, type AsyncFormatter } from './message-formatter.ts'
+import type { RecordSource } from './record-sources.ts'
 
 const POLL_MS = 1000
 const INTERRUPTED = 130
 const FAILED = 1
 
 /** Prints records until `--max-messages`, `--timeout-ms` or a signal. Returns the exit code. */
-export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<number> {
+export async function runConsumer<Plan extends ConsolePlan, Item extends ConsumerRecord>(
+  plan: Plan,
+  open: (client: Client, properties: Properties, plan: Plan, io: ToolIo) => RecordSource<Item>,
+  io: ToolIo,
+): Promise<number> {
   const requests = new AbortController()
   const formatter = await openFormatter(plan, io, requests.signal)
   const host = toolHost()
@@ -27,7 +33,8 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
     bootstrapServers: plan.bootstrapServers,
     ports: toolPorts(io.err),
   })
-  const consumer = client.consumer(host.clientProperties(plan.properties, plan.bootstrapServers))
+  const properties = host.clientProperties(plan.properties, plan.bootstrapServers)
+  const consumer = open(client, properties, plan, io)
   warnUnknownSettings(consumer.unknownProperties, io)
   const reader = new RecordReader(consumer, plan, io)
   const stop = host.listenForShutdown()
@@ -37,14 +44,13 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
   })
   let code = 0
   try {
-    reader.begin()
+    consumer.subscribe()
     await reader.printAll(formatter)
   } catch (error) {
     io.err(`Unknown error when running consumer: ${messageOf(error)}`)
     code = FAILED
   }
-  reader.rewindUnprinted()
-  if (stop.signal.aborted) await consumer.close({ timeoutMs: INTERRUPTED_CLOSE_MS })
+  await consumer.close(reader.unprinted, stop.signal.aborted ? INTERRUPTED_CLOSE_MS : undefined)
   await client.close()
   io.err(`Processed a total of ${reader.count} messages`)
   if (plan.printsShutdown) io.out('shutdown_complete')
@@ -53,7 +59,7 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
 }
 
 async function openFormatter(
-  { formatter }: ConsumerPlan,
+  { formatter }: ConsolePlan,
   io: ToolIo,
   signal: AbortSignal,
 ): Promise<AsyncFormatter> {
@@ -62,17 +68,17 @@ async function openFormatter(
   return schemaFormatter(formatter, { warn: (message) => io.err(`warning: ${message}`), signal })
 }
 
-class RecordReader {
+class RecordReader<Item extends ConsumerRecord> {
   /** Records processed, including those that failed to format. */
   count = 0
-  readonly #consumer: Consumer
-  readonly #plan: ConsumerPlan
+  readonly #consumer: RecordSource<Item>
+  readonly #plan: ConsolePlan
   readonly #io: ToolIo
   readonly #stdout = toolHost().stdout
-  #waiting: ConsumerRecord[] = []
+  #waiting: Item[] = []
   #isStopped = false
 
-  constructor(consumer: Consumer, plan: ConsumerPlan, io: ToolIo) {
+  constructor(consumer: RecordSource<Item>, plan: ConsolePlan, io: ToolIo) {
     this.#consumer = consumer
     this.#plan = plan
     this.#io = io
@@ -82,51 +88,19 @@ class RecordReader {
     })
   }
 
-  begin(): void {
-    const { from } = this.#plan
-    if (from.kind === 'topic') this.#consumer.subscribe([from.topic])
-    else if (from.kind === 'include') this.#consumer.subscribe(from.pattern)
-    else {
-      const { topic, partition, startAt } = from
-      this.#consumer.assign([{ topic, partition }])
-      if (startAt === 'earliest') this.#consumer.seekToBeginning([{ topic, partition }])
-      else if (startAt === 'latest') this.#consumer.seekToEnd([{ topic, partition }])
-      else this.#consumer.seek({ topic, partition }, startAt)
-      void this.#warnIfMissing(topic, partition)
-    }
-  }
-
-  /** The consumer keeps waiting, as Kafka's does, because the partition can still be added. */
-  async #warnIfMissing(topic: string, partition: number): Promise<void> {
-    // Polling reports an unknown topic or an unreachable broker.
-    const metadata = await this.#consumer.partitionsFor(topic).catch(() => null)
-    const count = metadata?.partitions.length
-    if (count === undefined || partition < count) return
-    this.#io.err(
-      `warning: partition ${topic}-${partition} does not exist (the topic has ${count}), waiting for it`,
-    )
-  }
-
   stop(): void {
     this.#isStopped = true
-    this.#consumer.wakeup()
+    this.#consumer.wakeup?.()
   }
 
-  /** Seeks back so that fetched but unprinted records are not committed. */
-  rewindUnprinted(): void {
-    const seen = new Set<string>()
-    for (const { topic, partition, offset } of this.#waiting) {
-      const key = `${topic}-${partition}`
-      if (seen.has(key)) continue
-      seen.add(key)
-      this.#consumer.seek({ topic, partition }, offset)
-    }
-    this.#waiting = []
+  /** The records that were fetched but not printed. */
+  get unprinted(): readonly Item[] {
+    return this.#waiting
   }
 
-  /** Rethrows formatter errors unless `--skip-message-on-error` is set. */
+  /** Rethrows formatter errors unless the plan skips or rejects such records. */
   async printAll(formatter: AsyncFormatter): Promise<void> {
-    const { maxMessages, skipsErrors } = this.#plan
+    const { maxMessages, onError } = this.#plan
     const warn = oncePerLoss((loss) => this.#io.err(`warning: in message ${this.count}, ${loss}`))
     while (this.count < maxMessages) {
       const record = await this.#next()
@@ -143,16 +117,18 @@ class RecordReader {
           if (this.#isStopped) return
           throw error
         }
-        if (!skipsErrors) throw error
-        this.#io.err(`Error processing message, skipping this message: ${messageOf(error)}`)
+        if (onError === 'failing') throw error
+        this.#io.err(`Error processing message, ${onError} this message: ${messageOf(error)}`)
+        this.#consumer.acknowledge?.(record, false)
         continue
       }
       if (bytes.length > 0 && !this.#stdout.write(bytes)) await drained(this.#stdout)
+      this.#consumer.acknowledge?.(record, true)
     }
   }
 
   /** Returns null after a signal, a timeout or a fatal error. */
-  async #next(): Promise<ConsumerRecord | null> {
+  async #next(): Promise<Item | null> {
     const startedMs = performance.now()
     while (this.#waiting.length === 0 && !this.#isStopped) {
       const leftMs = startedMs + this.#plan.timeoutMs - performance.now()

@@ -144,12 +144,18 @@ async function shifted(
   return withJavaClass(clampToLog(admin.records, wanted))
 }
 
-/** The committed offsets, or the log end offset for a partition without one. */
-async function current({ admin, groupId, partitions }: Scope): Promise<readonly NewOffset[]> {
-  const committed = await committedOf(admin, groupId)
-  const known = [...committed].map(([key, { offset }]) => [key, offset] as const)
+async function current(scope: Scope): Promise<readonly NewOffset[]> {
+  const committed = await committedOf(scope.admin, scope.groupId)
+  return currentOffsets(scope, new Map([...committed].map(([key, { offset }]) => [key, offset])))
+}
+
+/** The group's `known` offsets, or the log end offset for a partition without one. */
+export async function currentOffsets(
+  { admin, partitions }: Scope,
+  known: Offsets,
+): Promise<readonly NewOffset[]> {
   const open = partitions.filter(
-    ({ topic, partition }) => !committed.has(topicPartitionKey(topic, partition)),
+    ({ topic, partition }) => !known.has(topicPartitionKey(topic, partition)),
   )
   return withOffsets(partitions, new Map([...known, ...(await latestOffsets(admin, open))]))
 }

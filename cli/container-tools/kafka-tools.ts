@@ -33,6 +33,8 @@ const TOOLS: Readonly<Record<string, () => Promise<ToolCommand>>> = {
     toolCommand((await import('../commands/console-producer.ts')).consoleProducerTool),
   'console-consumer': async () =>
     toolCommand((await import('../commands/console-consumer.ts')).consoleConsumerTool),
+  'console-share-consumer': async () =>
+    toolCommand((await import('../commands/console-share-consumer.ts')).consoleShareConsumerTool),
   'get-offsets': async () =>
     toolCommand((await import('../commands/get-offsets.ts')).getOffsetsTool),
   'delete-records': async () =>
@@ -109,11 +111,11 @@ async function runKafkaTool(
 
   outcome.change = changeOf(given)
   if (
-    given.tool === 'console-consumer' &&
+    ['console-consumer', 'console-share-consumer'].includes(given.tool) &&
     call.isLive !== true &&
     !hasOption(given.args, 'max-messages', 'timeout-ms', 'help', 'version')
   ) {
-    return consumeForever(call, 'kafka-console-consumer')
+    return consumeForever(call, `kafka-${given.tool}`)
   }
 
   const { runs, superUser } = translateOldOptions(call, given)

@@ -2,9 +2,9 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import { shownNames } from '../options/option-rules.ts'
 import { UsageError } from '../tool-errors.ts'
 
-export function checkDescribe(options: ParsedOptions): void {
+export function checkDescribe(options: ParsedOptions, moreViews: readonly string[] = []): void {
   checkScope(options, 'describe')
-  const views = ['members', 'offsets', 'state']
+  const views = ['members', 'offsets', 'state', ...moreViews]
   if (views.filter((name) => options.has(name)).length > 1) {
     throw new UsageError(
       `Option [describe] takes at most one of these options: ${shownNames(views)}`,

@@ -1,10 +1,12 @@
 import { hasErrorCode, nullOnError } from '../../src/base/errors.ts'
 import { keyOf } from '../../src/base/topic-partition.ts'
-import { KafkaError, type Admin } from '../../src/client/index.ts'
-import { newOffsets } from '../consumer-groups/reset-offsets.ts'
+import { KafkaError, type Admin, type SharePartitionOffset } from '../../src/client/index.ts'
+import { currentOffsets, newOffsets } from '../consumer-groups/reset-offsets.ts'
+import { exportPlan } from '../consumer-groups/reset-plan.ts'
 import { stateName } from '../groups/group-names.ts'
 import { javaList } from '../java-values.ts'
 import type { ToolIo } from '../kafka-tool.ts'
+import type { Offsets } from '../offsets/log-offsets.ts'
 import { groupReset, printNewOffsets, type GroupReset } from '../offsets/new-offsets.ts'
 import { resolvePartitions } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
@@ -25,13 +27,32 @@ export async function resetShareOffsets(
     io.err(problem)
     return FAILED
   }
+  const needsOffsets = options.has('all-topics') || options.has('to-current')
+  const known = needsOffsets
+    ? ((await nullOnError(admin.shareGroups.offsets(groupId), 'GROUP_ID_NOT_FOUND')) ?? [])
+    : []
   const partitions = options.has('topic')
     ? await resolvePartitions(admin, options.values('topic'))
-    : ((await nullOnError(admin.shareGroups.offsets(groupId), 'GROUP_ID_NOT_FOUND')) ?? [])
-  const reset = groupReset(groupId, await newOffsets({ admin, options, io, groupId, partitions }))
+    : known
+  const scope = { admin, options, io, groupId, partitions }
+  const offsets = options.has('to-current')
+    ? await currentOffsets(scope, startOffsetsOf(known))
+    : await newOffsets(scope)
+
+  const reset = groupReset(groupId, offsets)
   if (options.has('execute')) await alterOffsets(admin, reset)
-  printNewOffsets([reset], io)
+  const resets = offsets.length === 0 ? [] : [reset]
+  if (options.has('export')) io.out(exportPlan(resets, true))
+  else printNewOffsets(resets, io)
   return 0
+}
+
+function startOffsetsOf(partitions: readonly SharePartitionOffset[]): Offsets {
+  return new Map(
+    partitions.flatMap((each) =>
+      each.startOffset === null ? [] : [[keyOf(each), each.startOffset]],
+    ),
+  )
 }
 
 async function alterOffsets(admin: Admin, { groupId, offsets }: GroupReset): Promise<void> {

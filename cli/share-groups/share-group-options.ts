@@ -11,7 +11,15 @@ import { UsageError } from '../tool-errors.ts'
 import { asForConsumerGroups } from '../consumer-groups/consumer-group-options.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
-const SCENARIOS = ['to-datetime', 'to-earliest', 'to-latest']
+const SCOPES = ['all-topics', 'from-file', 'topic']
+const SCENARIOS = [
+  'from-file',
+  'to-current',
+  'to-datetime',
+  'to-earliest',
+  'to-latest',
+  'to-offset',
+]
 
 export const SHARE_GROUP_OPTIONS: readonly OptionSpec[] = [
   option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'server to connect to'),
@@ -29,10 +37,11 @@ export const SHARE_GROUP_OPTIONS: readonly OptionSpec[] = [
   flag('all-topics', 'With --reset-offsets: select every partition the group has read.'),
   flag(
     'reset-offsets',
-    'Reset the start offsets of an inactive group. Requires --all-topics or --topic; one of ' +
-      '--to-datetime, --to-earliest or --to-latest; and --dry-run or --execute.',
+    'Reset the start offsets of an inactive group. Requires --dry-run or --execute, and ' +
+      '--from-file or else --all-topics or --topic with one of --to-datetime, --to-earliest, ' +
+      '--to-latest, --to-current or --to-offset.',
   ),
-  ...asForConsumerGroups('dry-run', 'execute', ...SCENARIOS),
+  ...asForConsumerGroups('dry-run', 'execute', 'export', ...SCENARIOS),
 ]
 
 /** Throws `UsageError` or `OptionError` with the messages of kafka-share-groups.sh. */
@@ -46,6 +55,9 @@ export function checkShareGroupOptions(options: ParsedOptions): void {
     throw new UsageError('Option [delete-offsets] takes the following options: [group], [topic]')
   }
   if (options.has('reset-offsets')) checkReset(options)
+  else
+    for (const name of ['export', 'from-file', 'to-current', 'to-offset'])
+      needsOneOf(options, name, ['reset-offsets'])
   forbidTogether(options, 'group', ['all-groups', 'list'])
   forbidTogether(options, 'topic', ['describe', 'list'])
   if (ACTIONS.filter((name) => options.has(name)).length === 1) return
@@ -57,13 +69,13 @@ function checkDelete(options: ParsedOptions): void {
   const isGroup = options.has('group')
   const isAll = options.has('all-groups')
   if (!isGroup && !isAll) {
-    throw new UsageError('Option [delete] takes the options [group] or [all-groups]')
+    throw new UsageError('Option [delete] takes the options [group] or [all-groups].')
   }
   if (isGroup && isAll) {
     throw new UsageError('Option [delete] takes either [group] or [all-groups], not both.')
   }
-  if (options.has('topic')) {
-    throw new UsageError('Option [delete] does not take the option: [topic]')
+  if (options.has('topic') || options.has('all-topics')) {
+    throw new UsageError('Option [delete] does not take the options [topic] or [all-topics].')
   }
 }
 
@@ -76,9 +88,11 @@ function checkReset(options: ParsedOptions): void {
   if (isDry && isExecuted) reject('only accepts one of [execute] and [dry-run]')
   if (!isDry && !isExecuted) reject('takes the option: [execute] or [dry-run]')
   if (!options.has('group')) reject('takes the option: [group]')
-  if (!options.has('topic') && !options.has('all-topics')) {
-    reject('takes one of these options: [all-topics], [topic]')
+  if (!SCOPES.some((name) => options.has(name))) {
+    reject(`takes one of these options: ${shownNames(SCOPES)}`)
   }
+  forbidTogether(options, 'topic', ['all-topics', 'from-file'])
+  forbidTogether(options, 'all-topics', ['from-file'])
   if (!SCENARIOS.some((name) => options.has(name))) {
     reject(`takes one of these options: ${shownNames(SCENARIOS)}`)
   }

@@ -9,6 +9,7 @@ import { groupColumn, PARTITION_COLUMNS } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { earliestOffsets } from '../offsets/log-offsets.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
+import { describeTopologies } from './describe-topologies.ts'
 import { describeStreamsGroup } from './streams-group-lookup.ts'
 import { selectedGroupIds } from '../groups/find-groups.ts'
 
@@ -16,7 +17,9 @@ export async function describeStreamsGroups(
   admin: Admin,
   options: ParsedOptions,
   io: ToolIo,
-): Promise<void> {
+): Promise<number | void> {
+  if (options.has('topology')) return describeTopologies(admin, options, io)
+
   const isVerbose = options.has('verbose')
   for (const groupId of await selectedGroupIds(admin, 'streams', options)) {
     const group = await describeStreamsGroup(admin, groupId)
@@ -37,6 +40,7 @@ function stateTable(group: StreamsGroupDescription, isVerbose: boolean): readonl
   const shown = [
     groupColumn(group.groupId),
     { title: 'COORDINATOR (ID)', minWidth: 25, cell: () => `${host}:${port} (${id})` },
+    { title: 'ASSIGNOR', minWidth: 15, cell: () => group.assignor },
     { title: 'STATE', minWidth: 25, cell: () => stateName(group.state) },
     isVerbose && { title: 'GROUP-EPOCH', minWidth: 15, cell: () => group.epoch },
     isVerbose && targetEpochColumn(group),

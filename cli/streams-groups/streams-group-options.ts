@@ -16,6 +16,7 @@ export const STREAMS_GROUP_OPTIONS: readonly OptionSpec[] = [
   option('group', 'Group ID, which is the application.id; may be repeated.', 'streams group'),
   flag('all-groups', 'Select every streams group.'),
   ...asForConsumerGroups('list', 'describe', 'offsets', 'members', 'state', 'verbose', 'delete'),
+  flag('topology', "With --describe: show the topology that the broker's plugin has stored."),
   flag('delete-offsets', "Delete a group's committed offsets for input topics."),
   option('input-topic', 'A topic or some partitions; may be repeated.', 'topic | topic:0,1,2'),
   flag('all-input-topics', 'Select every source topic partition with a committed offset.'),
@@ -39,11 +40,12 @@ export const STREAMS_GROUP_OPTIONS: readonly OptionSpec[] = [
 
 /** Throws `UsageError` or `OptionError` with the messages of kafka-streams-groups.sh. */
 export function checkStreamsGroupOptions(options: ParsedOptions): void {
-  for (const name of ['members', 'offsets', 'verbose']) needsOneOf(options, name, ['describe'])
+  for (const name of ['members', 'offsets', 'topology', 'verbose'])
+    needsOneOf(options, name, ['describe'])
   needsOneOf(options, 'state', ['describe', 'list'])
   requireOptions(options, ['bootstrap-server'])
   const hasTopics = options.has('input-topic') || options.has('all-input-topics')
-  if (options.has('describe')) checkDescribe(options)
+  if (options.has('describe')) checkDescribe(options, ['topology'])
   if (options.has('delete')) {
     checkScope(options, 'delete')
     reject(

@@ -33,7 +33,11 @@ export type {
 } from './admin/admin-reassignments.ts'
 export type { RecordsToDelete } from './admin/admin-records.ts'
 export type { ShareGroupDescription, SharePartitionOffset } from './admin/admin-share-groups.ts'
-export type { StreamsAssignment, StreamsGroupDescription } from './admin/admin-streams-groups.ts'
+export type {
+  StoredTopology,
+  StreamsAssignment,
+  StreamsGroupDescription,
+} from './admin/admin-streams-groups.ts'
 export type { PartitionDescription, TopicDescription } from './admin/admin-topics.ts'
 export type { ProducerDescription, TransactionToAbort } from './admin/admin-transactions.ts'
 export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'

@@ -3,7 +3,9 @@ import {
   streamsGroupDescribeApi,
   type Assignment,
   type Subtopology,
+  type TopologyDescription,
 } from '../../wire/messages/89-streams-group-describe.ts'
+import { DescriptionStatus } from '../../wire/topology-description.ts'
 import { AdminOperations } from './admin-channel.ts'
 import type {
   ConsumerGroupDescription,
@@ -30,6 +32,11 @@ export interface StreamsGroupDescription extends ConsumerGroupDescription {
   readonly subtopologies: readonly Subtopology[]
   readonly members: readonly StreamsMemberDescription[]
 }
+
+/** The result of the broker's topology description plugin (KIP-1331). */
+export type StoredTopology =
+  | { readonly status: 'available'; readonly description: TopologyDescription }
+  | { readonly status: 'not-stored' | 'error' }
 
 /**
  * Describes streams groups (KIP-1071). They store offsets like consumer groups, so `admin.groups`
@@ -76,6 +83,18 @@ export class AdminStreamsGroups extends AdminOperations {
         targetPartitions: partitionsOf(member.targetAssignment),
       })),
     }
+  }
+
+  /** Reads the processors of the group's topology. A broker before Kafka 4.4 stores none. */
+  async topology(groupId: string): Promise<StoredTopology> {
+    const { group } = await this.channel.describeGroup(groupId, {
+      what: `describe the topology of streams group "${groupId}"`,
+      api: streamsGroupDescribeApi,
+      body: (version) => ({ groupIds: [groupId], includeTopologyDescription: version >= 1 }),
+    })
+    const { topologyDescription: description, topologyDescriptionStatus: status } = group
+    if (description !== null) return { status: 'available', description }
+    return { status: status === DescriptionStatus.ERROR ? 'error' : 'not-stored' }
   }
 
   /** The existing partitions of each subtopology's inputs, which can differ in size. */

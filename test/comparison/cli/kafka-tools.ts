@@ -34,6 +34,7 @@ export type ToolName = keyof typeof KAFKA_TOOLS
 const DATA_TOOLS = {
   'console-producer': `${TOOLS}.ConsoleProducer`,
   'console-consumer': `${TOOLS}.consumer.ConsoleConsumer`,
+  'console-share-consumer': `${TOOLS}.consumer.ConsoleShareConsumer`,
   'dump-log': `${TOOLS}.DumpLogSegments`,
   storage: 'kafka.tools.StorageTool',
   'verifiable-producer': `${TOOLS}.VerifiableProducer`,

@@ -17,6 +17,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.state.Stores;
@@ -49,7 +50,10 @@ public class StreamsProtocolApp {
 
     private static Object run(Admin admin, String[] arguments, String[] words) throws Exception {
         switch (words[0]) {
-            case "start" -> start(arguments[0], arguments[1], words[1]);
+            case "start" -> start(arguments[0], arguments[1], words[1], words.length > 2);
+            case "topology" -> {
+                return topology().describe().toString();
+            }
             case "stop" -> INSTANCES.remove(words[1]).close();
             case "hosts" -> {
                 return INSTANCES.get(words[1]).streamsMetadataForStore("counts").stream()
@@ -74,7 +78,7 @@ public class StreamsProtocolApp {
         return "ok";
     }
 
-    private static void start(String servers, String stateDir, String name) {
+    private static Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("lines")
             .flatMapValues(line -> List.of(line.split(" ")))
@@ -83,7 +87,11 @@ public class StreamsProtocolApp {
             .toStream()
             .mapValues(count -> count.toString())
             .to("counts");
-        KafkaStreams streams = new KafkaStreams(builder.build(), new StreamsConfig(Map.of(
+        return builder.build();
+    }
+
+    private static void start(String servers, String stateDir, String name, boolean isStatic) {
+        Map<String, Object> configs = new HashMap<>(Map.of(
             "bootstrap.servers", servers,
             "application.id", GROUP,
             "group.protocol", "streams",
@@ -92,7 +100,11 @@ public class StreamsProtocolApp {
             "state.dir", stateDir + "/" + name,
             "statestore.cache.max.bytes", 0,
             "default.key.serde", Serdes.StringSerde.class,
-            "default.value.serde", Serdes.StringSerde.class)));
+            "default.value.serde", Serdes.StringSerde.class));
+        if (isStatic) {
+            configs.put("group.instance.id", name);
+        }
+        KafkaStreams streams = new KafkaStreams(topology(), new StreamsConfig(configs));
         INSTANCES.put(name, streams);
         streams.start();
     }

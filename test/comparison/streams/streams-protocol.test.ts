@@ -8,6 +8,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { LaunchedProcess } from '../../../fixture/launch/process/launched-process.ts'
 import { eventually } from '../../support/eventually.ts'
 import { testCluster } from '../../support/fixture/fixture-clients.ts'
+import { ADMIN_TOOLS } from '../../support/process/admin-tools.ts'
+import { KafkaTools } from '../cli/kafka-tools.ts'
 import { findKafka } from '../find-kafka.ts'
 
 const PROGRAM = join(import.meta.dirname, 'StreamsProtocolApp.java')
@@ -93,4 +95,37 @@ it.skipIf(kafka === null)('runs an exactly-once Java word count in a streams gro
   expect(await java('offsets')).not.toHaveProperty('lines-0')
   expect(await java('delete')).toBe('ok')
   expect(await java('describe')).toBe('GroupIdNotFoundException')
+})
+
+it.skipIf(kafka === null)('restarts a static member, and stores the topology', async () => {
+  const k = await testCluster({
+    topics: { lines: { partitions: 2 }, counts: { partitions: 2 } },
+    properties: {
+      'group.streams.topology.description.plugin.class':
+        'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin',
+    },
+  })
+  const java = startJava(k.bootstrapServers)
+  const members = { a: { active: ALL_TASKS, standby: [] } }
+  const untilStable = () =>
+    eventually(async () => expect(await java('describe')).toEqual({ state: 'Stable', members }))
+
+  await java('start a static')
+  await untilStable()
+  await java('stop a')
+  const [stopped] = (await k.admin.streamsGroups.describe('count')).members
+  expect(stopped).toMatchObject({ groupInstanceId: 'a-1', epoch: -2 })
+
+  await java('start a static')
+  await untilStable()
+  const restarted = (await k.admin.streamsGroups.describe('count')).members
+  expect(restarted.map(({ memberId }) => memberId === stopped!.memberId)).toEqual([false])
+  await k.produce('lines', [{ value: 'one' }])
+  expect(await k.read('counts', { count: 1 })).toMatchObject([{ key: 'one', value: '1' }])
+
+  using kafkaTools = new KafkaTools(kafka!)
+  const line = `--bootstrap-server ${k.bootstrapServers} --describe --group count --topology`
+  const printed = await ADMIN_TOOLS['streams-groups'](line)
+  expect(printed).toEqual(await kafkaTools.run('streams-groups', line))
+  expect(printed.out.trimEnd()).toBe(String(await java('topology')).trimEnd())
 })

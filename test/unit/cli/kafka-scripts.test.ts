@@ -18,6 +18,7 @@ const SCRIPTS = `connect-distributed connect-internal-topics connect-mirror-make
   kafka-replica-verification kafka-run-class kafka-server-start kafka-server-stop
   kafka-share-groups kafka-storage kafka-streams-application-reset kafka-streams-groups
   kafka-topics kafka-transactions kafka-verifiable-consumer kafka-verifiable-producer trogdor
+  kafka-console-share-consumer kafka-share-consumer-perf-test kafka-verifiable-share-consumer
 
   kafka-consumer-offset-checker kafka-mirror-maker kafka-preferred-replica-election
   kafka-replay-log-producer kafka-simple-consumer-shell zookeeper-security-migration
