@@ -68,6 +68,11 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
     /^Avg latency/m,
   ],
   ['bench', '$B --warm-up 0 --runs 1 --max-bytes 1MiB', /acknowledged records are in the log/],
+  [
+    'connect-internal-topics',
+    'create --worker-config storage-topics.properties',
+    /Created internal topic: worker-status/,
+  ],
   ['completion', 'bash', /console-consumer/],
   [
     'start',
@@ -84,6 +89,13 @@ beforeAll(async () => {
   const [port, controllerPort] = [await findFreePort(), await findFreePort()]
   address = `127.0.0.1:${port}`
   project.write('orders.txt', 'two books\na lamp\n')
+  const storage = ['config', 'offset', 'status'].map(
+    (each) => `${each}.storage.topic=worker-${each}\n${each}.storage.replication.factor=1`,
+  )
+  project.write(
+    'storage-topics.properties',
+    [`bootstrap.servers=${address}`, ...storage].join('\n'),
+  )
   project.write('delete.json', {
     version: 1,
     partitions: [{ topic: 'orders', partition: 0, offset: 1 }],
