@@ -4,7 +4,7 @@
 export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   admin: {
     boolean:
-      'enable.metrics.push sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
+      'enable.metrics.push metadata.cluster.check.enable sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
     class:
       'sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class ssl.engine.factory.class',
     double: 'sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor',
@@ -20,7 +20,7 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
     list: 'bootstrap.controllers bootstrap.servers config.providers metric.reporters sasl.oauthbearer.expected.audience ssl.cipher.suites ssl.enabled.protocols',
     long: 'connections.max.idle.ms sasl.kerberos.min.time.before.relogin sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.refresh.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.ms socket.connection.setup.timeout.max.ms socket.connection.setup.timeout.ms',
     'long [0,...]':
-      'metadata.max.age.ms metadata.recovery.rebootstrap.trigger.ms metrics.sample.window.ms reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms',
+      'bootstrap.resolve.timeout.ms metadata.max.age.ms metadata.recovery.rebootstrap.trigger.ms metrics.sample.window.ms reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms',
     password:
       'sasl.jaas.config sasl.oauthbearer.assertion.private.key.passphrase sasl.oauthbearer.client.credentials.client.secret ssl.key.password ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.password ssl.truststore.certificates ssl.truststore.password',
     'short [0,...,3600]': 'sasl.login.refresh.buffer.seconds',
@@ -57,7 +57,7 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
   },
   consumer: {
     boolean:
-      'allow.auto.create.topics check.crcs enable.auto.commit enable.metrics.push exclude.internal.topics internal.throw.on.fetch.stable.offset.unsupported sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
+      'allow.auto.create.topics check.crcs enable.auto.commit enable.metrics.push exclude.internal.topics internal.throw.on.fetch.stable.offset.unsupported metadata.cluster.check.enable sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
     class:
       'key.deserializer sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class ssl.engine.factory.class value.deserializer',
     double: 'sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor',
@@ -73,7 +73,7 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
     list: 'bootstrap.servers config.providers interceptor.classes metric.reporters partition.assignment.strategy sasl.oauthbearer.expected.audience ssl.cipher.suites ssl.enabled.protocols',
     long: 'connections.max.idle.ms sasl.kerberos.min.time.before.relogin sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.refresh.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.ms socket.connection.setup.timeout.max.ms socket.connection.setup.timeout.ms',
     'long [0,...]':
-      'metadata.max.age.ms metadata.recovery.rebootstrap.trigger.ms metrics.sample.window.ms reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms',
+      'bootstrap.resolve.timeout.ms metadata.max.age.ms metadata.recovery.rebootstrap.trigger.ms metrics.sample.window.ms reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms',
     password:
       'sasl.jaas.config sasl.oauthbearer.assertion.private.key.passphrase sasl.oauthbearer.client.credentials.client.secret ssl.key.password ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.password ssl.truststore.certificates ssl.truststore.password',
     'short [0,...,3600]': 'sasl.login.refresh.buffer.seconds',
@@ -235,7 +235,8 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
     string: 'table.field.event.type tracing.operation.name tracing.span.context.field',
   },
   'org.apache.kafka.connect.mirror.MirrorCheckpointConnector': {
-    boolean: 'sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
+    boolean:
+      'sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
     class:
       'forwarding.admin.class group.filter.class sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class ssl.engine.factory.class topic.filter.class',
     double:
@@ -250,7 +251,8 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
       'sasl.kerberos.kinit.cmd sasl.kerberos.service.name sasl.mechanism sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud sasl.oauthbearer.assertion.claim.iss sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.template.file sasl.oauthbearer.client.credentials.client.id sasl.oauthbearer.expected.issuer sasl.oauthbearer.jwks.endpoint.url sasl.oauthbearer.scope sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url security.protocol ssl.endpoint.identification.algorithm ssl.keymanager.algorithm ssl.keystore.location ssl.keystore.type ssl.protocol ssl.provider ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.location ssl.truststore.type',
   },
   'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector': {
-    boolean: 'sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
+    boolean:
+      'sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
     class:
       'forwarding.admin.class sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class ssl.engine.factory.class',
     double:
@@ -265,7 +267,8 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
       'sasl.kerberos.kinit.cmd sasl.kerberos.service.name sasl.mechanism sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud sasl.oauthbearer.assertion.claim.iss sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.template.file sasl.oauthbearer.client.credentials.client.id sasl.oauthbearer.expected.issuer sasl.oauthbearer.jwks.endpoint.url sasl.oauthbearer.scope sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url security.protocol ssl.endpoint.identification.algorithm ssl.keymanager.algorithm ssl.keystore.location ssl.keystore.type ssl.protocol ssl.provider ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.location ssl.truststore.type',
   },
   'org.apache.kafka.connect.mirror.MirrorSourceConnector': {
-    boolean: 'sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
+    boolean:
+      'sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
     class:
       'config.property.filter.class forwarding.admin.class sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class ssl.engine.factory.class topic.filter.class',
     double:
@@ -281,7 +284,7 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
   },
   producer: {
     boolean:
-      'enable.idempotence enable.metrics.push partitioner.adaptive.partitioning.enable partitioner.ignore.keys sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode transaction.two.phase.commit.enable',
+      'enable.idempotence enable.metrics.push metadata.cluster.check.enable partitioner.adaptive.partitioning.enable partitioner.ignore.keys partitioner.rack.aware sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode transaction.two.phase.commit.enable',
     class:
       'key.serializer partitioner.class sasl.client.callback.handler.class sasl.login.callback.handler.class sasl.login.class sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class ssl.engine.factory.class value.serializer',
     double: 'sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor',
@@ -299,15 +302,16 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
     list: 'bootstrap.servers config.providers interceptor.classes metric.reporters sasl.oauthbearer.expected.audience ssl.cipher.suites ssl.enabled.protocols',
     long: 'connections.max.idle.ms sasl.kerberos.min.time.before.relogin sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.refresh.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.ms socket.connection.setup.timeout.max.ms socket.connection.setup.timeout.ms',
     'long [0,...]':
-      'buffer.memory linger.ms max.block.ms metadata.max.age.ms metadata.recovery.rebootstrap.trigger.ms metrics.sample.window.ms partitioner.availability.timeout.ms reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms',
+      'bootstrap.resolve.timeout.ms buffer.memory linger.ms max.block.ms metadata.max.age.ms metadata.recovery.rebootstrap.trigger.ms metrics.sample.window.ms partitioner.availability.timeout.ms reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms',
     'long [5000,...]': 'metadata.max.idle.ms',
     password:
       'sasl.jaas.config sasl.oauthbearer.assertion.private.key.passphrase sasl.oauthbearer.client.credentials.client.secret ssl.key.password ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.password ssl.truststore.certificates ssl.truststore.password',
     'short [0,...,3600]': 'sasl.login.refresh.buffer.seconds',
     'short [0,...,900]': 'sasl.login.refresh.min.period.seconds',
     string:
-      'client.id sasl.kerberos.kinit.cmd sasl.kerberos.service.name sasl.mechanism sasl.oauthbearer.assertion.claim.aud sasl.oauthbearer.assertion.claim.iss sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.template.file sasl.oauthbearer.client.credentials.client.id sasl.oauthbearer.expected.issuer sasl.oauthbearer.jwks.endpoint.url sasl.oauthbearer.scope sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url security.providers ssl.endpoint.identification.algorithm ssl.keymanager.algorithm ssl.keystore.location ssl.keystore.type ssl.protocol ssl.provider ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.location ssl.truststore.type',
+      'client.id client.rack sasl.kerberos.kinit.cmd sasl.kerberos.service.name sasl.mechanism sasl.oauthbearer.assertion.claim.aud sasl.oauthbearer.assertion.claim.iss sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.template.file sasl.oauthbearer.client.credentials.client.id sasl.oauthbearer.expected.issuer sasl.oauthbearer.jwks.endpoint.url sasl.oauthbearer.scope sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name sasl.oauthbearer.token.endpoint.url security.providers ssl.endpoint.identification.algorithm ssl.keymanager.algorithm ssl.keystore.location ssl.keystore.type ssl.protocol ssl.provider ssl.secure.random.implementation ssl.trustmanager.algorithm ssl.truststore.location ssl.truststore.type',
     'string (case insensitive) [ES256, RS256]': 'sasl.oauthbearer.assertion.algorithm',
+    'string (case insensitive) [FULL, INCREMENTAL]': 'buffer.memory.allocation.strategy',
     'string (case insensitive) [REBOOTSTRAP, NONE]': 'metadata.recovery.strategy',
     'string (case insensitive) [SASL_SSL, PLAINTEXT, SSL, SASL_PLAINTEXT]': 'security.protocol',
     'string [INFO, DEBUG, TRACE]': 'metrics.recording.level',
@@ -318,19 +322,20 @@ export const JAVA_SETTINGS: Readonly<Record<string, Readonly<Record<string, stri
   },
   topic: {
     boolean:
-      'preallocate remote.log.copy.disable remote.log.delete.on.disable remote.storage.enable unclean.leader.election.enable',
+      'errors.deadletterqueue.group.enable preallocate remote.log.copy.disable remote.log.delete.on.disable remote.storage.enable unclean.leader.election.enable',
     'double [0,...,1]': 'min.cleanable.dirty.ratio',
     int: 'compression.gzip.level internal.segment.bytes',
     'int [-131072,...,22]': 'compression.zstd.level',
     'int [0,...]': 'index.interval.bytes max.message.bytes',
     'int [1,...,17]': 'compression.lz4.level',
+    'int [1,...,2147483639]': 'max.decompressed.message.bytes',
     'int [1,...]': 'min.insync.replicas',
     'int [1048576,...]': 'segment.bytes',
     'int [4,...]': 'segment.index.bytes',
     list: 'follower.replication.throttled.replicas leader.replication.throttled.replicas',
     'list [compact, delete]': 'cleanup.policy',
     long: 'retention.bytes',
-    'long [-1,...]': 'retention.ms',
+    'long [-1,...]': 'remote.copy.lag.bytes remote.copy.lag.ms retention.ms',
     'long [-2,...]': 'local.retention.bytes local.retention.ms',
     'long [0,...]':
       'delete.retention.ms file.delete.delay.ms flush.ms message.timestamp.after.max.ms message.timestamp.before.max.ms min.compaction.lag.ms segment.jitter.ms',
