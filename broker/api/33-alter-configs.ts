@@ -32,7 +32,7 @@ export const alterConfigsHandler: HandlerOf<typeof alterConfigsApi> = {
   handle(context, request, respond) {
     const { services } = context
     if (context.listener === 'controller') {
-      services.controller.alterConfigs(request, respond)
+      services.controller.alterConfigs(request, respond, context.isForwarded !== true)
       return
     }
     const preprocess = (resource: Resource) => validateResource(services, resource)

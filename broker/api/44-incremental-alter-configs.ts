@@ -44,7 +44,7 @@ export const incrementalAlterConfigsHandler: HandlerOf<typeof incrementalAlterCo
   handle(context, request, respond) {
     const { services } = context
     if (context.listener === 'controller') {
-      services.controller.incrementalAlterConfigs(request, respond)
+      services.controller.incrementalAlterConfigs(request, respond, context.isForwarded !== true)
       return
     }
     const preprocess = (resource: Resource) =>

@@ -146,6 +146,7 @@ export interface RequestContext {
   readonly whenDisconnected: (end: () => void) => void
   /** Absent for forwarded requests, which have no connection. */
   readonly isDisconnected?: () => boolean
+  readonly isForwarded?: boolean
 }
 
 /** Sees the records that clients write and read. It must not keep their bytes. */

@@ -37,20 +37,23 @@ type LegacyResource = AlterConfigsRequest['resources'][number]
 /**
  * Handles IncrementalAlterConfigs for topics, brokers, client metrics and groups. The broker name
  * '' is the cluster default. Each resource succeeds or fails atomically and independently.
+ * `isDirect` says that no broker has validated and forwarded the request (KIP-919).
  */
 export function incrementalAlterConfigs(
   context: ControlContext,
   request: IncrementalAlterConfigsRequest,
+  isDirect: boolean,
 ): ControllerResult<IncrementalAlterConfigsResponse> {
-  return changeEach(request, (resource) => alterResource(context, resource))
+  return changeEach(request, (resource) => alterResource(context, resource, isDirect))
 }
 
 /** Handles the legacy AlterConfigs, which replaces all configs of a resource. */
 export function alterConfigs(
   context: ControlContext,
   request: AlterConfigsRequest,
+  isDirect: boolean,
 ): ControllerResult<AlterConfigsResponse> {
-  return changeEach(request, (resource) => replaceResource(context, resource))
+  return changeEach(request, (resource) => replaceResource(context, resource, isDirect))
 }
 
 interface ConfigsRequest<Resource> {
@@ -82,13 +85,14 @@ function changeEach<Resource extends ConfigResource>(
 function replaceResource(
   context: ControlContext,
   resource: LegacyResource,
+  isDirect: boolean,
 ): readonly MetadataRecord[] | ApiError {
   const { configs } = resource
   const problem = validateResource(context, resource) ?? validateValues(configs, configs)
   if (problem !== null) return problem
   const target = new Map(configs.map(({ name, value }) => [name, value ?? '']))
   const names = [...currentOf(context, resource).keys(), ...target.keys()]
-  return recordsFor(context, resource, names, target)
+  return recordsFor(context, resource, names, target, isDirect)
 }
 
 export function alterConfigsErrorResponse(
@@ -108,6 +112,7 @@ function responseFor(
 function alterResource(
   context: ControlContext,
   resource: ResourceRequest,
+  isDirect: boolean,
 ): readonly MetadataRecord[] | ApiError {
   const problem = validateResource(context, resource) ?? validateChanges(resource)
   if (problem !== null) return problem
@@ -120,7 +125,7 @@ function alterResource(
     else target.set(change.name, value)
   }
   const names = resource.configs.map(({ name }) => name)
-  return recordsFor(context, resource, names, target)
+  return recordsFor(context, resource, names, target, isDirect)
 }
 
 /** Validates the resulting configs and returns the records that change the named ones. */
@@ -129,6 +134,7 @@ function recordsFor(
   { resourceType, resourceName }: ConfigResource,
   names: readonly string[],
   target: ReadonlyMap<string, string>,
+  isDirect: boolean,
 ): readonly MetadataRecord[] | ApiError {
   const setsCordoned =
     resourceType === ResourceType.BROKER &&
@@ -139,10 +145,17 @@ function recordsFor(
     return apiError(ErrorCode.INVALID_CONFIG, message)
   }
 
+  // Only the broker can check its paths, so a direct request may only uncordon (KIP-1066).
+  const current = currentOf(context, { resourceType, resourceName })
+  const isNew = (path: string): boolean => !cordonedOf(current).includes(path)
+  if (setsCordoned && isDirect && cordonedOf(target).some(isNew)) {
+    const message = `When updating ${CORDONED_DIRS} via controllers,  the new value must be a subset of the current configuration value.`
+    return apiError(ErrorCode.INVALID_CONFIG, message)
+  }
+
   const affectsElr = isElrEnabled(context) && [...names].includes(MIN_ISR)
   const forbidden = affectsElr ? validateMinIsr({ resourceType, resourceName }, target) : null
   if (forbidden !== null) return apiError(ErrorCode.INVALID_CONFIG, forbidden)
-  const current = currentOf(context, { resourceType, resourceName })
   const invalid = context.configRules.validate(resourceType, target, current)
   if (invalid?.isInvalidValue === true) return invalidValue(context, invalid.message)
   if (invalid !== null) return apiError(invalid.errorCode, invalid.message)
@@ -164,6 +177,11 @@ function recordsFor(
     records.push(metadataRecord('ClearElrRecord', { topicName }))
   }
   return records
+}
+
+function cordonedOf(configs: ReadonlyMap<string, string>): readonly string[] {
+  const paths = (configs.get(CORDONED_DIRS) ?? '').split(',').map((path) => path.trim())
+  return paths.filter((path) => path !== '')
 }
 
 /** While ELR is enabled, all brokers must use the same min.insync.replicas (KIP-966). */
@@ -216,8 +234,9 @@ function validateBroker(context: ControlContext, name: string): ApiError | null 
     const message = 'Unable to parse broker name as a base 10 number.'
     return apiError(ErrorCode.INVALID_REQUEST, message)
   }
-  if (context.image.brokers.has(Number(name))) return null
-  return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${name} found.`)
+  const { brokers, controllers } = context.image
+  if (brokers.has(Number(name)) || controllers.has(Number(name))) return null
+  return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} found.`)
 }
 
 function validateChanges({ configs }: ResourceRequest): ApiError | null {

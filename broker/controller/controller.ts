@@ -195,9 +195,10 @@ export class Controller {
   incrementalAlterConfigs(
     request: RequestOf<'IncrementalAlterConfigs'>,
     respond: RespondFromController<ResponseOf<'IncrementalAlterConfigs'>>,
+    isDirect = false,
   ): void {
     this.#perform(
-      ({ context }) => incrementalAlterConfigs(context, request),
+      ({ context }) => incrementalAlterConfigs(context, request, isDirect),
       (errorCode) => alterConfigsErrorResponse(request, apiError(errorCode)),
       respond,
     )
@@ -229,9 +230,10 @@ export class Controller {
   alterConfigs(
     request: RequestOf<'AlterConfigs'>,
     respond: RespondFromController<ResponseOf<'AlterConfigs'>>,
+    isDirect = false,
   ): void {
     this.#perform(
-      ({ context }) => alterConfigs(context, request),
+      ({ context }) => alterConfigs(context, request, isDirect),
       (errorCode) => alterConfigsErrorResponse(request, apiError(errorCode)),
       respond,
     )

@@ -123,6 +123,7 @@ export class Router implements FrameRoute {
       counter: undefined,
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
       isDisconnected: origin.isDisconnected,
+      isForwarded: origin.isForwarded,
     }
     this.#services.events.emit('request.received', {
       api: handler.api.name,

@@ -54,7 +54,14 @@ const CASES: Readonly<Partial<Record<ToolName, readonly string[]>>> = {
     '{c} --list',
   ],
   'reassign-partitions': ['{c} --list', '{c} --cancel --reassignment-json-file {d}/move.json'],
-  cluster: ['cluster-id {c}', 'list-endpoints {c}', 'api-versions {c}', 'unregister {c} --id 99'],
+  cluster: [
+    'cluster-id {c}',
+    'list-endpoints {c}',
+    'api-versions {c}',
+    'unregister {c} --id 99',
+    'unregister-controller {c} --id 99',
+    'unregister-controller {c} --id 1',
+  ],
   features: [
     '{c} describe',
     '{c} describe --node-id 2',
@@ -63,6 +70,8 @@ const CASES: Readonly<Partial<Record<ToolName, readonly string[]>>> = {
   'metadata-quorum': ['{c} describe --status'],
 }
 
+/** The exit codes against the first cluster, which the second must match. */
+const exitCodes = new Map<string, number>()
 const runtime = await findKafka()
 const cases = Object.entries(CASES)
   .filter(([tool]) => isWanted(tool))
@@ -129,6 +138,7 @@ describe.skipIf(runtime === null || cases.length === 0).each(['Apache Kafka', 'K
 
       expect(ours).toEqual(kafka)
       expect(first.code).toBe(kafka.code)
+      expect(ours.code).toBe(exitCodes.getOrInsert(`${tool} ${line}`, ours.code))
     })
   },
 )

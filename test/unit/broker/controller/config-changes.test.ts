@@ -8,6 +8,7 @@ import {
   alterConfigsApi,
   type AlterConfigsResponse,
 } from '../../../../src/wire/messages/33-alter-configs.ts'
+import { controllerRegistrationApi } from '../../../../src/wire/messages/70-controller-registration.ts'
 import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 type Operation = readonly [name: string, operation: number, value: string | null]
@@ -174,5 +175,41 @@ describe('AlterConfigs', () => {
     alter(world, resource(TOPIC, 't', ['retention.ms', SET, '5']))
     expect(replace(world, type, name, configs).errorCode).toBe(errorCode)
     expect([...world.replayed().topicConfig('t')]).toEqual([['retention.ms', '5']])
+  })
+})
+
+describe('a request that a client sends directly to the controller', () => {
+  function alterDirectly(world: ControlWorld, node: string, operation: Operation) {
+    const resources = [resource(BROKER, node, operation)]
+    const request = fullRequest(incrementalAlterConfigsApi, 1, { resources })
+    const { responses } = responseOf<IncrementalAlterConfigsResponse>((respond) => {
+      world.controller.incrementalAlterConfigs(request, respond, true)
+    })
+    return responses![0]!.errorCode
+  }
+
+  it('can uncordon log directories, but not cordon them', () => {
+    const world = running()
+    const cordon = (value: string) => alterDirectly(world, '1', ['cordoned.log.dirs', SET, value])
+    expect(cordon('/a')).toBe(ErrorCode.INVALID_CONFIG)
+
+    alter(world, resource(BROKER, '1', ['cordoned.log.dirs', SET, '/a,/b']))
+    expect(['/a,/c', '/b, /a', '/b', '/a', ''].map(cordon)).toEqual([
+      ErrorCode.INVALID_CONFIG,
+      ErrorCode.NONE,
+      ErrorCode.NONE,
+      ErrorCode.INVALID_CONFIG,
+      ErrorCode.NONE,
+    ])
+  })
+
+  it("can alter a registered controller's configs", () => {
+    const world = running()
+    const change = () => alterDirectly(world, '77', ['log.retention.ms', SET, '1'])
+    expect(change()).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED)
+
+    const request = fullRequest(controllerRegistrationApi, 0, { controllerId: 77 })
+    responseOf((respond) => world.controller.registerController(request, respond))
+    expect(change()).toBe(ErrorCode.NONE)
   })
 })
