@@ -32,7 +32,7 @@ const NODES: ArgumentGroup = {
     }),
   ],
 }
-const BROKER_ID = argument('--id', 'Integer', 'The broker to unregister.', {
+const NODE_ID = argument('--id', 'Integer', 'The node to unregister.', {
   short: '-i',
   isRequired: true,
 })
@@ -51,7 +51,13 @@ const CLUSTER_TOOL: ArgumentTool = {
       name: 'unregister',
       description: 'Unregister a broker that has been permanently removed.',
       ...NODES,
-      options: [...NODES.options, BROKER_ID],
+      options: [...NODES.options, NODE_ID],
+    },
+    {
+      name: 'unregister-controller',
+      description: 'Unregister a controller that has left the quorum.',
+      ...NODES,
+      options: [...NODES.options, NODE_ID],
     },
     {
       name: 'list-endpoints',
@@ -85,8 +91,9 @@ async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {
   }
   await withAdmin(connection, io, async (admin) => {
     const isController = connection.to === 'controllers'
-    if (command === 'unregister') {
-      await unregister(admin, Number(textOf(values, 'id')), io)
+    if (command === 'unregister' || command === 'unregister-controller') {
+      const role = command === 'unregister' ? 'Broker' : 'Controller'
+      await unregister(admin, role, Number(textOf(values, 'id')), io)
       return
     }
     const { clusterId, endpoints } = await withCallName(
@@ -114,13 +121,19 @@ function configFile({ values }: ParsedArguments, io: ToolIo): string | null {
   return file ?? old
 }
 
-async function unregister(admin: Admin, id: number, io: ToolIo): Promise<void> {
+async function unregister(
+  { cluster }: Admin,
+  role: 'Broker' | 'Controller',
+  id: number,
+  io: ToolIo,
+): Promise<void> {
   try {
-    await withCallName('unregisterBroker', admin.cluster.unregister(id))
-    io.out(`Broker ${id} is no longer registered.`)
+    const response = role === 'Broker' ? cluster.unregister(id) : cluster.unregisterController(id)
+    await withCallName(`unregister${role}`, response)
+    io.out(`${role} ${id} is no longer registered.`)
   } catch (error) {
     if (!isUnsupportedVersion(error)) throw error
-    io.out('The target cluster does not support the broker unregistration API.')
+    io.out(`The target cluster does not support the ${role.toLowerCase()} unregistration API.`)
   }
 }
 

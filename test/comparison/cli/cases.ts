@@ -234,6 +234,8 @@ export const CASES: Readonly<Record<ToolName, readonly string[]>> = {
     'unregister -b {b}',
     'unregister -b {b} --id x',
     'unregister -b {b} --id 99',
+    'unregister-controller -b {b}',
+    'unregister-controller -b {b} --id 99',
     'api-versions -b {b}',
     'api-versions -C {c}',
     'list-endpoints -b {b}',

@@ -9,7 +9,8 @@ import { sendHeartbeat, untilActive } from '../../support/client/streams-heartbe
 const POLL_MS = 200
 const PARTITIONS = 2
 const STREAMS_TASKS = 4
-const STABLE_TIMEOUT_MS = 30_000
+/** Includes the start of the share consumer's JVM, beside three brokers that are warming up. */
+const STABLE_TIMEOUT_MS = 120_000
 
 /**
  * Groups for the tools to inspect. `classic`, `modern` and `shared` have active members.

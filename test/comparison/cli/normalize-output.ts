@@ -10,7 +10,6 @@ const PORT_AFTER_HOST = /(?<=127\.0\.0\.1(?::|[ \t]+))\d+\b/g
  * - the help text, except for its first line and position;
  * - the program name and line wrapping in usage messages;
  * - the order of options and states in a message, which Java's sets randomize;
- * - APIs that our client knows and this Kafka release does not;
  * - the order of ACLs and their resources, and the error for a prompt without input;
  * - the order of lists that are merged from several brokers' responses;
  * - the column padding of streams-groups;
@@ -24,7 +23,6 @@ export function normalizeOutput(
   const isArgparse = ['cluster', 'metadata-quorum', 'transactions', 'features'].includes(tool)
   const tidy = (text: string): string => {
     const plain = inOrder(withoutTraces(withoutHelp(text), tool === 'configs'))
-      .replaceAll(/,\n\t\w+\(9[34]\): UNSUPPORTED/g, '')
       .replaceAll(/(TopicId: )\S{22}/g, '$1ID')
       .trimEnd()
     if (tool === 'acls') return acls(plain)

@@ -3,6 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { findFreePort } from '../../../src/real/free-port.ts'
+import { eventually } from '../../support/eventually.ts'
 import { kafketteWith } from '../../support/process/cli-process.ts'
 import { format, ServerFolder, type ServerFile } from '../../support/process/server-files.ts'
 
@@ -51,6 +52,20 @@ describe('kafkette server-stop', () => {
       expect(stdout).toContain('stopping (server-stop)')
     }
     expect(readdirSync(join(folder.path, 'kafkette/servers'))).toEqual([])
+  })
+
+  it('stops a broker that is still looking for its controllers', async () => {
+    using folder = new ServerFolder()
+    const file = folder.write(1, 0, {
+      'process.roles': 'broker',
+      listeners: `PLAINTEXT://127.0.0.1:${await findFreePort()}`,
+      'controller.quorum.bootstrap.servers': `127.0.0.1:${await findFreePort()}`,
+    })
+    await format(file)
+    await using server = kafketteWith({ XDG_CACHE_HOME: folder.path }, 'server', file.path)
+
+    await eventually(async () => expect((await stop(folder)).code).toBe(0))
+    expect((await server.end()).code).toBe(0)
   })
 
   it('kills a node with SIGNAL=KILL, and then forgets it', async () => {
