@@ -33,7 +33,6 @@ export function programHelp(program: Command): string {
     .sort()
 
   return `Usage: kafkette COMMAND [options]      Kafka and Kafka Connect without a JVM
-
 Test fixtures      kafkette start --brokers 3 -- npm test
                    kafkette compose -f compose.yaml -- pytest
                    kafkette containers -- mvn test
