@@ -31,6 +31,7 @@ const logins = new WeakMap<Properties, ConnectionSecurity | undefined>()
 /** A connection that allocates nothing per read, unless it uses TLS. It does not re-authenticate. */
 export class RawSocket {
   readonly socket: Socket
+  readonly #host: string
   #pendingLogin: ConnectionSecurity['sasl']
   #onData: OnData
   #onError: (error: unknown) => void
@@ -41,6 +42,7 @@ export class RawSocket {
     onData: OnData,
     onError: (error: unknown) => void,
   ) {
+    this.#host = host
     this.#onData = onData
     this.#onError = onError
     const receive = (bytes: Buffer, length: number): boolean => {
@@ -90,6 +92,7 @@ export class RawSocket {
   #logIn(mechanism: SaslMechanism): Promise<void> {
     return new Promise((resolve, reject) => {
       new SaslSession(mechanism, realPorts().clock, {
+        host: this.#host,
         send: (api, version, body, onResponse) => {
           this.#exchange(Buffer.concat(encodeRequest(api, version, 0, CLIENT_ID, body)))
             .then((frame) => onResponse(decodeResponse(api, version, frame).body))

@@ -2,7 +2,7 @@
 // Behaviour: selects the mechanism for authentication or re-authentication (KIP-368). At any other
 //   time, or on a listener without SASL, it returns ILLEGAL_SASL_STATE (KIP-152).
 // Added: v1 tokens are sent in SaslAuthenticate requests instead of raw frames.
-// Not done: GSSAPI (Kerberos); a broker configured with it fails to start.
+// Not done: GSSAPI tokens without a handshake, which Kafka accepted before 4.0.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { saslHandshakeApi } from '../../src/wire/messages/17-sasl-handshake.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'

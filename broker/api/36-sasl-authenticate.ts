@@ -15,7 +15,8 @@ export const saslAuthenticateHandler: HandlerOf<typeof saslAuthenticateApi> = {
   listeners: ['broker', 'controller'],
   authorization: UNRESTRICTED,
   handle({ sasl }, { authBytes }, respond) {
-    if (sasl?.state === 'tokens') return sasl.authenticate(authBytes, respond)
+    if (sasl?.state === 'tokens')
+      return sasl.authenticate(authBytes, (response) => respond(response))
     respond({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
       errorMessage: 'SaslAuthenticate request received after successful authentication',

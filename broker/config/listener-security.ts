@@ -25,6 +25,8 @@ export interface ListenerSecurityOptions {
   readonly scram: () => ScramImage
   /** The size of the quorum, as far as the node knows it at startup. */
   readonly voterCount: number
+  /** Shared by the node's listeners, so that each problem causes one warning. */
+  readonly gssapiProblems: Set<string>
 }
 
 /** The TLS settings and authentication that a listener's security protocol requires. */
@@ -66,7 +68,7 @@ function certificateGuard(settings: SecuritySettings): ListenerSecurity['guard']
 }
 
 function saslGuard(
-  { listener: { name }, config, ports, scram, voterCount }: ListenerSecurityOptions,
+  { listener: { name }, config, ports, scram, voterCount, gssapiProblems }: ListenerSecurityOptions,
   settings: SecuritySettings,
   warn: WarnOfSetting,
 ): ListenerSecurity['guard'] {
@@ -85,6 +87,7 @@ function saslGuard(
       random,
       ports,
       warn,
+      gssapiProblems,
     }),
     failureDelayMs: config.int('connection.failed.authentication.delay.ms'),
     maxReceiveBytes: settings.number('sasl.server.max.receive.size', 1),
@@ -98,7 +101,7 @@ function checkQuorumMechanism(config: Config): void {
   if (!mechanism.startsWith('SCRAM')) return
   throw new ConfigError(
     `sasl.mechanism.controller.protocol is ${mechanism}, but controllers cannot read SCRAM ` +
-      'credentials before they have elected a leader. Use PLAIN, OAUTHBEARER or mutual TLS',
+      'credentials before they have elected a leader. Use PLAIN, OAUTHBEARER, GSSAPI or mutual TLS',
   )
 }
 

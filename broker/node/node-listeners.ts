@@ -23,6 +23,7 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
   const { network, clock, events } = ports
   const { config } = services
   const budget = new RequestBudget(clock.steady, config.long('queued.max.request.bytes'))
+  const gssapiProblems = new Set<string>()
   const acceptor = (kind: ListenerKind, listener: NamedListener): Acceptor => {
     const { address, guard } = listenerSecurity({
       listener,
@@ -30,6 +31,7 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
       ports,
       scram: () => services.image().scram,
       voterCount: services.raft.membership.voters.size,
+      gssapiProblems,
     })
     const router = new Router(
       API_ROUTES,

@@ -38,7 +38,7 @@ function listenerNetwork(
   const mechanismSetting = `sasl.mechanism.${role}.protocol`
   const mechanism = originals[mechanismSetting]?.trim() ?? ''
   const ownPrefix = listenerPrefix(name)
-  const mechanismPrefix = `${ownPrefix}${mechanism.toLowerCase()}.`
+  const mechanismPrefix = `${ownPrefix}${(mechanism || 'GSSAPI').toLowerCase()}.`
   const properties = {
     ...originals,
     ...withPrefix(originals, ownPrefix),
@@ -56,6 +56,7 @@ function listenerNetwork(
     ...ports,
     properties,
     nameOf,
+    isNode: true,
     onFailure: ({ host, port }, { message }) => {
       const address = `${host}:${port}`
       const nowMs = ports.clock.monoMs()

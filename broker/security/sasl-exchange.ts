@@ -10,7 +10,8 @@ export type SaslReply =
     }
   | {
       readonly kind: 'authenticated'
-      readonly token: Buffer
+      /** Null if the mechanism ends with the client's token. */
+      readonly token: Buffer | null
       readonly user: string
       /** The wall time at which the credential expires. */
       readonly expiresAtMs?: number

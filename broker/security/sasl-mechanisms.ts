@@ -1,9 +1,17 @@
 import { ConfigError } from '../../src/base/errors.ts'
-import { parseJaasEntry } from '../../src/base/jaas-config.ts'
+import { KRB5_MODULE, parseJaasEntry } from '../../src/base/jaas-config.ts'
 import { SCRAM_MECHANISMS, type ScramMechanism } from '../../src/base/scram.ts'
+import {
+  kerberosLoginOf,
+  NO_GSSAPI,
+  SERVICE_NAME,
+  serviceNameOf,
+} from '../../src/base/kerberos-login.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
+import { gssapiExchange, gssapiFailure } from './kerberos/gssapi-exchange.ts'
+import { PrincipalToLocalRules } from './kerberos/principal-to-local.ts'
 import { oauthExchange } from './oauth/oauth-exchange.ts'
 import { signedTokenValidator } from './oauth/signed-tokens.ts'
 import { unsecuredTokenValidator } from './oauth/unsecured-tokens.ts'
@@ -15,7 +23,8 @@ import { SecuritySettings, type WarnOfSetting } from './security-settings.ts'
 const ENABLED = 'sasl.enabled.mechanisms'
 const HANDLER = 'sasl.server.callback.handler.class'
 const JAAS = 'sasl.jaas.config'
-const SUPPORTED = ['PLAIN', ...SCRAM_MECHANISMS.map(({ name }) => name), 'OAUTHBEARER']
+const SUPPORTED = ['PLAIN', ...SCRAM_MECHANISMS.map(({ name }) => name), 'OAUTHBEARER', 'GSSAPI']
+const LOCAL_RULES = 'sasl.kerberos.principal.to.local.rules'
 const USER_PREFIX = 'user_'
 const NONCE_BYTES = 20
 
@@ -25,6 +34,7 @@ const SCRAM_MODULE = `${PACKAGE}.scram.ScramLoginModule`
 const OAUTH_MODULE = `${PACKAGE}.oauthbearer.OAuthBearerLoginModule`
 const PLAIN_HANDLER = `${PACKAGE}.plain.internals.PlainServerCallbackHandler`
 const SCRAM_HANDLER = `${PACKAGE}.scram.internals.ScramServerCallbackHandler`
+const GSSAPI_HANDLER = `${PACKAGE}.authenticator.SaslServerCallbackHandler`
 const SIGNED_HANDLER = `${PACKAGE}.oauthbearer.OAuthBearerValidatorCallbackHandler`
 const UNSECURED_HANDLER = `${PACKAGE}.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`
 
@@ -53,6 +63,8 @@ export interface SaslMechanismsOptions {
   readonly random: Random
   readonly ports: NodePorts
   readonly warn: WarnOfSetting
+  /** The reasons for rejecting GSSAPI that another listener of the node has already reported. */
+  readonly gssapiProblems: Set<string>
 }
 
 /** Throws `ConfigError` for a mechanism, login module or callback handler that is not supported. */
@@ -80,6 +92,7 @@ function configure(
 ): () => SaslExchange {
   const scram = SCRAM_MECHANISMS.find((each) => each.name === name)
   if (scram !== undefined) return configureScram(scram, settings, options)
+  if (name === 'GSSAPI') return configureGssapi(settings, options)
   return name === 'PLAIN' ? configurePlain(settings) : configureOauth(settings, options)
 }
 
@@ -101,7 +114,7 @@ function configureScram(
   settings.className(HANDLER, [SCRAM_HANDLER])
   // SCRAM has no server-side options, so a JAAS config of another mechanism is harmless.
   if (settings.optional(JAAS) !== null) {
-    jaasOptions(settings, SCRAM_MODULE, PLAIN_MODULE, OAUTH_MODULE)
+    jaasOptions(settings, SCRAM_MODULE, PLAIN_MODULE, OAUTH_MODULE, KRB5_MODULE)
   }
   return () => {
     const step = scramExchange({
@@ -140,6 +153,39 @@ function configureOauth(
     warn(settings.nameOf(HANDLER), 'OAUTHBEARER accepts unsigned tokens, which anyone can create')
   }
   return () => oauthExchange(validate)
+}
+
+/** A node that cannot accept Kerberos logins still starts, so that its other mechanisms work. */
+function configureGssapi(
+  settings: SecuritySettings,
+  { ports, warn, gssapiProblems }: SaslMechanismsOptions,
+): () => SaslExchange {
+  settings.className(HANDLER, [GSSAPI_HANDLER])
+  const rules = new PrincipalToLocalRules(settings.nameOf(LOCAL_RULES), settings.list(LOCAL_RULES))
+  // As in Kafka, a JAAS file may lack the login module.
+  const jaas = jaasOptions(settings, KRB5_MODULE, PLAIN_MODULE, SCRAM_MODULE, OAUTH_MODULE)
+  serviceNameOf(settings.nameOf(SERVICE_NAME), settings.optional(SERVICE_NAME), jaas)
+
+  const report = (problem: string): void => {
+    if (gssapiProblems.has(problem)) return
+    gssapiProblems.add(problem)
+    warn(settings.nameOf(ENABLED), `GSSAPI logins are rejected. ${problem}`)
+  }
+  const rejectAll = (problem: string): (() => SaslExchange) => {
+    report(problem)
+    return () => (_token, done) => done(gssapiFailure(problem))
+  }
+
+  const { gssapi } = ports.network
+  const login = jaas.has('principal') ? kerberosLoginOf(settings.nameOf(JAAS), jaas) : null
+  if (login === null || login.keytab === null) {
+    return rejectAll(`They need ${KRB5_MODULE} with a principal and useKeyTab=true`)
+  }
+  if (gssapi === undefined) return rejectAll(NO_GSSAPI)
+  gssapi.checkAcceptor(login, (problem) => {
+    if (problem !== null) report(problem.message)
+  })
+  return () => gssapiExchange(gssapi, login, rules)
 }
 
 function jaasOptions(

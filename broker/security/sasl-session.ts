@@ -91,9 +91,15 @@ export class SaslSession {
     return { errorCode: ErrorCode.NONE, mechanisms }
   }
 
-  authenticate(token: Buffer, done: (response: SaslAuthenticateResponse) => void): void {
-    if (this.#exchange === null) done(this.#reject(null))
-    else this.#exchange(token, (reply) => done(this.#apply(reply)))
+  /** `hasToken` is false if the mechanism has nothing more to send, not even an empty token. */
+  authenticate(
+    token: Buffer,
+    done: (response: SaslAuthenticateResponse, hasToken: boolean) => void,
+  ): void {
+    if (this.#exchange === null) return done(this.#reject(null), false)
+    this.#exchange(token, (reply) =>
+      done(this.#apply(reply), reply.kind !== 'failed' && reply.token !== null),
+    )
   }
 
   /** Ends the session. Each failed attempt emits one event. */
@@ -105,7 +111,8 @@ export class SaslSession {
 
   #apply(reply: SaslReply): SaslAuthenticateResponse {
     if (reply.kind === 'failed') return this.#reject(reply.message, reply.cause)
-    const response = { errorCode: ErrorCode.NONE, errorMessage: '', authBytes: reply.token }
+    const authBytes = reply.token ?? NO_BYTES
+    const response = { errorCode: ErrorCode.NONE, errorMessage: '', authBytes }
     if (reply.kind === 'rejected') this.#reportFailure(reply.reason, reply.isExpired)
     if (reply.kind !== 'authenticated') return { ...response, sessionLifetimeMs: 0 }
     if (this.#user !== null && this.#user !== reply.user) {

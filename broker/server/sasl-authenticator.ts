@@ -131,8 +131,9 @@ export class SaslAuthenticator implements FrameRoute {
 
   /** Clients older than Kafka 1.0 send tokens without a header and get no error response. */
   #handleBareToken(session: SaslSession, frame: Buffer, done: Done): void {
-    session.authenticate(frame, ({ errorCode, authBytes }) => {
+    session.authenticate(frame, ({ errorCode, authBytes }, hasToken) => {
       if (errorCode !== ErrorCode.NONE) return this.#afterFailureDelay(() => done('close'))
+      if (!hasToken) return done('none')
       const size = Buffer.alloc(SIZE_BYTES)
       size.writeInt32BE(authBytes.length)
       done([size, authBytes])

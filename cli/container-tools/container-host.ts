@@ -1,9 +1,7 @@
 import { Readable, Writable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
 import {
-  clientLogin,
   findFile,
-  loginFileOf,
   openSocket,
   requireBroker,
   superUserProperties,
@@ -12,6 +10,7 @@ import {
   type ProgramCall,
   type SuperUser,
 } from '../../containers/programs/index.ts'
+import { clientLogin, loginFileOf } from '../../src/base/jaas-file.ts'
 import { decodeConfigText, parsePropertiesText } from '../../src/base/properties-text.ts'
 import type { Properties } from '../../src/client/index.ts'
 import { readTextWith } from '../../src/real/input-file.ts'
@@ -87,7 +86,8 @@ function withJvmOptions(call: ProgramCall, configured: Properties): Properties {
   const path = loginFileOf(options)
   if (path !== null && /^\s*SASL/i.test(configured['security.protocol'] ?? '')) {
     const text = findFile(call, path)?.toString() ?? null
-    properties['sasl.jaas.config'] ??= clientLogin(path, text, configured['sasl.mechanism'] ?? '')
+    const mechanism = configured['sasl.mechanism'] ?? 'GSSAPI'
+    properties['sasl.jaas.config'] ??= clientLogin(path, text, mechanism)
   }
 
   if (configured['ssl.truststore.location'] === undefined) {

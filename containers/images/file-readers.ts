@@ -6,8 +6,9 @@ import { splitList } from './variables.ts'
 /** Returns the path on this machine for a container path, or null if nothing is mounted there. */
 export type HostPathOf = (containerPath: string) => string | null
 
-/** Key stores and trust stores, under any prefix. */
-const STORE_SETTING = /(^|\.)ssl\.(key|trust)store\.location$/
+/** Key stores, trust stores and the files of OAuth assertions, under any prefix. */
+const FILE_SETTING =
+  /(^|\.)(ssl\.(key|trust)store\.location|sasl\.oauthbearer\.assertion\.[\w.]*file)$/
 
 /** `readYaml` is a parameter so that a caller that does not need it does not load the library. */
 export function fileReaders(
@@ -33,7 +34,7 @@ export function withHostPaths(properties: Properties, hostPathOf: HostPathOf): P
     if (name === 'plugin.path' || name.endsWith('.param.allowed.paths')) {
       return [name, splitList(value).map(map).join(',')]
     }
-    if (STORE_SETTING.test(name) && !value.includes('${')) return [name, map(value)]
+    if (FILE_SETTING.test(name) && !value.includes('${')) return [name, map(value)]
     return [name, value.replaceAll(/(?<=\$\{\w{1,100}:)\/[^:}]*(?=:)/g, map)]
   })
   return Object.fromEntries(entries) as Properties

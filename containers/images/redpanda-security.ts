@@ -29,7 +29,7 @@ export function secureListeners(
     draft.properties['super.users'] = superUsers.join(';')
   } else if (superUsers.length > 0) draft.ignore(['redpanda.superusers'], 'authorization is off')
   const stores = takeTls(draft, config, 'redpanda.kafka_api_tls', endpoints)
-  const mechanisms = config.takeList('redpanda.sasl_mechanisms')
+  const mechanisms = withoutGssapi(draft, config.takeList('redpanda.sasl_mechanisms'))
   addBootstrapUser(draft)
   const protocols = endpoints.map((endpoint) => {
     const name = listenerName(endpoint)
@@ -61,6 +61,14 @@ function addBootstrapUser(draft: Draft): void {
     throw new ConfigError(`RP_BOOTSTRAP_USER must be name:password[:${SCRAM.join('|')}]`)
   }
   draft.users.push({ mechanism, name, password })
+}
+
+/** The other mechanisms work without it. Alone, it is unsupported. */
+function withoutGssapi(draft: Draft, mechanisms: readonly string[]): readonly string[] {
+  const others = mechanisms.filter((name) => name !== 'GSSAPI')
+  if (others.length === 0 || others.length === mechanisms.length) return mechanisms
+  draft.warn("GSSAPI logins are rejected, because Redpanda's Kerberos settings are not read")
+  return others
 }
 
 function addSasl(draft: Draft, listener: string, mechanisms: readonly string[]): void {

@@ -1,5 +1,4 @@
 // The programs that a container's script can call, and what the commands need to add Kafka's tools.
-export { clientLogin, loginFileOf } from '../images/jaas.ts'
 export {
   UnsupportedCall,
   type ClusterChange,

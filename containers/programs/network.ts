@@ -187,6 +187,12 @@ class ContainerNetwork implements Network {
     },
   }
 
+  /** No server of a project is a KDC. */
+  readonly gssapi: Network['gssapi'] = {
+    checkAcceptor: () => this.#fail(unsupported('Kerberos')),
+    establish: () => this.#fail(unsupported('Kerberos')),
+  }
+
   listen(): never {
     throw unsupported('listening on a port')
   }

@@ -5,6 +5,7 @@ import { declaredProviders } from '../../src/base/config-references.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 import type { ClientPorts, Properties } from '../../src/client/index.ts'
+import type { Network } from '../../src/ports/network.ts'
 import {
   LOCAL_SOURCES,
   resolveSettings,
@@ -125,5 +126,12 @@ function checkClientStores(client: Properties): void {
 }
 
 function offlinePorts(): ClientPorts {
-  return { clock: new NodeClock(), network: new LoopbackNetwork(), random: new NodeRandom() }
+  const loopback = new LoopbackNetwork()
+  const network: Network = {
+    listen: (address, accept, done) => loopback.listen(address, accept, done),
+    connect: (address, handler) => loopback.connect(address, handler),
+    // A client with a token endpoint needs this port, but requests no token until it connects.
+    tokenEndpoint: { request: () => undefined },
+  }
+  return { clock: new NodeClock(), network, random: new NodeRandom() }
 }

@@ -9,6 +9,7 @@ import {
   formClusters,
   translateService,
   withHostPaths,
+  withKerberosFiles,
   type BrokerService,
   type Note,
   type ImageService as Translation,
@@ -78,10 +79,15 @@ export function findServers(
     const hostPathOf = hostPaths(service, scratch)
     const broker = translation.kind === 'broker' ? translation : null
     if (broker !== null) notes.unshift(describeRelease(broker.release))
+    const { environment } = service.launch ?? service
+    const mapped = withHostPaths(translation.properties, hostPathOf)
     const server: Server = {
       service,
       kind: translation.kind,
-      properties: { ...withHostPaths(translation.properties, hostPathOf) },
+      properties: {
+        ...(errors.attempt(service, () => withKerberosFiles(mapped, environment, hostPathOf)) ??
+          mapped),
+      },
       environment: errors.attempt(service, () => serverEnvironment(service, scratch)) ?? {},
       notes: [...serviceNotes(service), ...notes],
       broker,

@@ -17,6 +17,8 @@ const CONTROLS: Readonly<Record<string, string>> = {
   v: '\v',
 }
 
+export const KRB5_MODULE = 'com.sun.security.auth.module.Krb5LoginModule'
+
 /** The one login module of a `sasl.jaas.config`. */
 export interface JaasEntry {
   readonly loginModule: string

@@ -101,11 +101,18 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       replica.lag.time.max.ms replica.selector.class replica.socket.timeout.ms
       replication.quota.window.num replication.quota.window.size.seconds request.timeout.ms
       sasl.client.callback.handler.class sasl.enabled.mechanisms sasl.jaas.config
+      sasl.kerberos.principal.to.local.rules sasl.kerberos.service.name
       sasl.login.callback.handler.class sasl.login.class sasl.login.connect.timeout.ms
       sasl.login.read.timeout.ms sasl.login.refresh.buffer.seconds
       sasl.login.refresh.min.period.seconds sasl.login.refresh.window.factor
       sasl.mechanism.controller.protocol sasl.mechanism.inter.broker.protocol
       sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer
+      sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud
+      sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss
+      sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.assertion.claim.nbf.seconds
+      sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file
+      sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.private.key.passphrase
+      sasl.oauthbearer.assertion.template.file
       sasl.oauthbearer.client.credentials.client.id
       sasl.oauthbearer.client.credentials.client.secret sasl.oauthbearer.clock.skew.seconds
       sasl.oauthbearer.expected.audience sasl.oauthbearer.expected.issuer
@@ -180,10 +187,18 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       reconnect.backoff.ms request.timeout.ms response.http.headers.config
       rest.advertised.host.name rest.advertised.listener rest.advertised.port
       rest.extension.classes retry.backoff.max.ms retry.backoff.ms
-      sasl.client.callback.handler.class sasl.jaas.config sasl.login.callback.handler.class
+      sasl.client.callback.handler.class sasl.jaas.config sasl.kerberos.service.name
+      sasl.login.callback.handler.class
       sasl.login.class sasl.login.connect.timeout.ms sasl.login.read.timeout.ms
       sasl.login.refresh.buffer.seconds sasl.login.refresh.min.period.seconds
-      sasl.login.refresh.window.factor sasl.mechanism sasl.oauthbearer.client.credentials.client.id
+      sasl.login.refresh.window.factor sasl.mechanism
+      sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud
+      sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss
+      sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.assertion.claim.nbf.seconds
+      sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file
+      sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.private.key.passphrase
+      sasl.oauthbearer.assertion.template.file
+      sasl.oauthbearer.client.credentials.client.id
       sasl.oauthbearer.client.credentials.client.secret sasl.oauthbearer.header.urlencode
       sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.scope
       sasl.oauthbearer.token.endpoint.url scheduled.rebalance.max.delay.ms security.protocol
@@ -287,14 +302,9 @@ export const SETTING_TABLE: readonly SettingRow[] = [
   {
     scopes: ['broker', 'worker'],
     support: 'unsupported',
-    reason: 'Kerberos (GSSAPI) is not implemented.',
-    names: 'sasl.kerberos.*',
-  },
-  {
-    scopes: ['broker', 'worker'],
-    support: 'unsupported',
-    reason: 'OAuth assertions are not implemented. Use a client secret.',
-    names: 'sasl.oauthbearer.assertion.*',
+    reason: 'A keytab is used again when a login needs a ticket. Renew a ticket cache with kinit.',
+    names: `
+      sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.*`,
   },
   {
     scopes: ['broker', 'worker'],

@@ -1,4 +1,5 @@
 import type { FileRegion } from './disk.ts'
+import type { Gssapi } from './gssapi.ts'
 import type { TokenEndpoint } from './token-endpoint.ts'
 
 export interface Address {
@@ -83,6 +84,13 @@ export interface Listener {
 export interface Network {
   /** Absent if the network cannot reach an OAuth identity provider. */
   readonly tokenEndpoint?: TokenEndpoint | undefined
+  /** Absent if the network cannot reach a KDC. */
+  readonly gssapi?: Gssapi | undefined
+  /**
+   * Returns the `sasl.jaas.config` for a client that has none, from the process's JAAS file. Returns
+   * null if there is no such file. Throws `ConfigError`.
+   */
+  readonly clientLogin?: ((mechanism: string) => string | null) | undefined
   /**
    * Port 0 selects a free port. `accept` returns the handler for each new connection. `done` is
    * called asynchronously; if the address is taken, its error message contains EADDRINUSE.

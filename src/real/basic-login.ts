@@ -1,5 +1,6 @@
 // HTTP basic authentication, with users from the password file of a JAAS login configuration.
 import { ConfigError } from '../base/errors.ts'
+import { loginFileOf } from '../base/jaas-file.ts'
 import { readLimitedText } from './input-file.ts'
 import { readPropertiesFile } from './properties-file.ts'
 
@@ -7,7 +8,6 @@ const STRING_OR_COMMENT = /("[^"\n]*")|\/\/.*|\/\*[^]*?(?:\*\/|$)/g
 const ENTRY = /([\w.$-]+)\s*\{([^}]*)\}/g
 const MODULE = /\bPropertyFileLoginModule\s+\w+([^;]*);/
 const FILE_OPTION = /\bfile\s*=\s*"([^"]*)"/
-const SYSTEM_PROPERTY = /-Djava\.security\.auth\.login\.config=(?:"([^"]*)"|(\S+))/
 
 /**
  * Reads the JAAS config that the JVM options in `variable` name, and then the password file of the
@@ -18,9 +18,8 @@ export function readPasswordFile(
   { variable, entry }: { readonly variable: string; readonly entry: string },
   feature: string,
 ): Readonly<Record<string, string>> {
-  const [, quoted, plain] = SYSTEM_PROPERTY.exec(env[variable] ?? '') ?? []
-  const path = quoted ?? plain
-  if (path === undefined) {
+  const path = loginFileOf(env[variable] ?? '')
+  if (path === null) {
     throw new ConfigError(
       `${feature} needs a login configuration: set ${variable} to -Djava.security.auth.login.config=FILE`,
     )

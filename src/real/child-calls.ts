@@ -40,6 +40,8 @@ export interface ChildOptions {
   readonly onLine?: (line: string) => void
   /** Receives the values that the child passes to `notifyParent`. */
   readonly onNotice?: (notice: never) => void
+  /** If true, not even a pending call keeps the parent alive. */
+  readonly unref?: boolean
 }
 
 /** Calls the methods that a child process passes to `serveCalls`. */
@@ -48,12 +50,14 @@ export class ChildCalls<Served extends Methods> {
   readonly ended: Promise<string>
   readonly #child: ChildProcess
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>()
+  readonly #keepsParentAlive: boolean
   #lastId = 0
   #failure: Error | null = null
 
   /** `entry` is a file beside `moduleUrl`, as for `programUrl`. `signal` kills the process. */
   constructor(entry: string, moduleUrl: string, signal: AbortSignal, options: ChildOptions = {}) {
-    const { execArgv = [], env, onLine } = options
+    const { execArgv = [], env, onLine, unref = false } = options
+    this.#keepsParentAlive = !unref
     this.#child = fork(programUrl(entry, moduleUrl), [String(process.pid)], {
       execArgv: ['--disable-warning=ExperimentalWarning', ...execArgv],
       env,
@@ -113,7 +117,8 @@ export class ChildCalls<Served extends Methods> {
     const id = ++this.#lastId
     const response = Promise.withResolvers<unknown>()
     this.#pending.set(id, response)
-    this.#child.ref()
+    if (this.#keepsParentAlive) this.#child.ref()
+    else this.#child.unref()
     try {
       this.#child.send({ id, method, args })
       return (await response.promise) as Awaited<ReturnType<Served[Name]>>

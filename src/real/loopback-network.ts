@@ -64,6 +64,14 @@ export class LoopbackNetwork implements Network {
     return this.#inner?.tokenEndpoint
   }
 
+  get gssapi(): Network['gssapi'] {
+    return this.#inner?.gssapi
+  }
+
+  get clientLogin(): Network['clientLogin'] {
+    return this.#inner?.clientLogin
+  }
+
   listen(address: ListenAddress, accept: Accept, done: ListenDone): void {
     if (address.host === this.#virtualHost) {
       this.#listenVirtually(address, accept, done)

@@ -13,6 +13,9 @@ import type { TokenEndpoint } from '../ports/token-endpoint.ts'
 import { withDirectListen } from './direct-socket.ts'
 import { acceptOnIpv6Loopback } from './ipv6-loopback.ts'
 import { NodeConnection, type ConnectionOptions } from './node-connection.ts'
+import { clientLogin, loginFileOf } from '../base/jaas-file.ts'
+import { readLimitedText } from './input-file.ts'
+import { nodeGssapi } from './kerberos/node-gssapi.ts'
 import { nodeTokenEndpoint } from './node-token-endpoint.ts'
 import { setImmediate } from './system-timers.ts'
 import { createTlsServer, type TlsServer } from './tls-server.ts'
@@ -50,6 +53,16 @@ export class NodeNetwork implements Network {
 
   get tokenEndpoint(): TokenEndpoint {
     return nodeTokenEndpoint
+  }
+
+  get gssapi(): Network['gssapi'] {
+    return nodeGssapi
+  }
+
+  /** Kafka's scripts pass `KAFKA_OPTS` to the JVM of every tool and worker. */
+  clientLogin(this: void, mechanism: string): string | null {
+    const path = loginFileOf(process.env['KAFKA_OPTS'] ?? '')
+    return path === null ? null : clientLogin(path, readLimitedText(path), mechanism)
   }
 
   listen(

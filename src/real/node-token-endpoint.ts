@@ -34,17 +34,23 @@ async function read(url: URL): Promise<TokenResponse> {
 async function post({
   url,
   authorization,
+  assertion,
   form,
   tls,
   timeoutMs,
 }: TokenRequest): Promise<TokenResponse> {
   const target = new URL(url)
+  const body = new URLSearchParams(form)
+  if (assertion !== undefined) {
+    const { createAssertion } = await import('./oauth-assertion.ts')
+    body.set(assertion.parameter, await createAssertion(assertion))
+  }
   const isDirect = await isLocalServer(target)
 
   return new Promise((resolve, reject) => {
     const headers = {
       accept: 'application/json',
-      authorization,
+      ...(authorization !== undefined && { authorization }),
       'cache-control': 'no-cache',
       'content-type': 'application/x-www-form-urlencoded',
     }
@@ -77,6 +83,6 @@ async function post({
         resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8') })
       })
     })
-    request.end(form)
+    request.end(body.toString())
   })
 }

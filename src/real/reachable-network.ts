@@ -26,6 +26,14 @@ export class ReachableNetwork implements Network {
     return this.#inner.tokenEndpoint
   }
 
+  get gssapi(): Network['gssapi'] {
+    return this.#inner.gssapi
+  }
+
+  get clientLogin(): Network['clientLogin'] {
+    return this.#inner.clientLogin
+  }
+
   listen(
     address: ListenAddress,
     accept: (connection: Connection) => ConnectionHandler,

@@ -30,6 +30,27 @@ export class ScopedNetwork implements Network {
     }
   }
 
+  get gssapi(): Network['gssapi'] {
+    const inner = this.#inner.gssapi
+    if (inner === undefined) return undefined
+    const scoped =
+      <T>(done: (result: T) => void) =>
+      (result: T): void =>
+        this.#lifetime.run(() => done(result))
+    return {
+      checkAcceptor: (login, done) => inner.checkAcceptor(login, scoped(done)),
+      establish: (request, done) =>
+        inner.establish(request, (result) => {
+          if (!('unwrap' in result)) return scoped(done)(result)
+          scoped(done)({ ...result, unwrap: (token, next) => result.unwrap(token, scoped(next)) })
+        }),
+    }
+  }
+
+  get clientLogin(): Network['clientLogin'] {
+    return this.#inner.clientLogin
+  }
+
   listen(
     address: ListenAddress,
     accept: (connection: Connection) => ConnectionHandler,

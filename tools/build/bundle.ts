@@ -13,6 +13,7 @@ const PROGRAMS = [
   'cli/main',
   'src/real/scan-thread',
   'src/real/write-thread',
+  'src/real/kerberos/gssapi-process',
   'fixture/brokers/broker-process',
   'fixture/watch/watchdog-thread',
   'cli/compose/server-process',

@@ -125,7 +125,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'fixture/client/{cluster-acls,needed-acls}.ts',
     'fixture/cluster/stale-security.ts',
     'fixture/security/{acl-notation,cluster-security,common-name,scram-users,stored-security}.ts',
-    'src/base/{jaas-config,scram}.ts',
+    'src/base/{jaas-config,jaas-file,kerberos-login,scram}.ts',
     'src/client/security/!(protocol-mismatch|secured-network).ts',
     'src/real/node-{jwks,token-endpoint}.ts',
   ],

@@ -15,6 +15,8 @@ import {
 const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url'
 const AUDIENCE = 'sasl.oauthbearer.expected.audience'
 const ISSUER = 'sasl.oauthbearer.expected.issuer'
+const ANY_AUDIENCE = 'sasl.oauthbearer.allow.unverified.audience'
+const ANY_ISSUER = 'sasl.oauthbearer.allow.unverified.issuer'
 
 export interface SignedTokenOptions {
   readonly settings: SecuritySettings
@@ -74,15 +76,18 @@ function openEndpoint({ settings, jaas, ports }: SignedTokenOptions): JwksEndpoi
 function parseRules({ settings, warn }: SignedTokenOptions): Rules {
   const audience = settings.list(AUDIENCE)
   const issuer = settings.optional(ISSUER)
-  const allowsAnyAudience = settings.boolean('sasl.oauthbearer.allow.unverified.audience')
+  const allowsAnyAudience = settings.boolean(ANY_AUDIENCE)
   if (audience.length === 0 && !allowsAnyAudience) {
     warn(
       settings.nameOf(AUDIENCE),
-      'It is not set, so only tokens without an audience are accepted',
+      `It is not set, so only tokens without an audience are accepted. ${requirement(ANY_AUDIENCE)}`,
     )
   }
-  if (!settings.boolean('sasl.oauthbearer.allow.unverified.issuer') && issuer === null) {
-    warn(settings.nameOf(ISSUER), 'It is not set, so tokens of any issuer are accepted')
+  if (!settings.boolean(ANY_ISSUER) && issuer === null) {
+    warn(
+      settings.nameOf(ISSUER),
+      `It is not set, so tokens of any issuer are accepted. ${requirement(ANY_ISSUER)}`,
+    )
   }
   const claimName = (key: string): string => {
     if (settings.string(key) === '') throw settings.error(key, 'must not be empty')
@@ -95,6 +100,10 @@ function parseRules({ settings, warn }: SignedTokenOptions): Rules {
     issuer,
     skewMs: settings.number('sasl.oauthbearer.clock.skew.seconds', 0) * 1000,
   }
+}
+
+function requirement(optOut: string): string {
+  return `Kafka 4.4 does not start without it, unless ${optOut}=true`
 }
 
 function validate(claims: Claims, rules: Rules, nowMs: number): TokenVerdict {

@@ -226,6 +226,7 @@ export class ClientConnection {
     const mechanism = this.#options.network.security?.sasl ?? null
     if (mechanism === null) return null
     return new SaslSession(mechanism, this.#clock, {
+      host: this.address.host,
       send: (api, version, body, done) => this.#sendSasl(api, version, body, done),
       sendToken: (frame, done) => this.#sendToken(frame, done),
       knownApis: this.#options.knownApis,

@@ -1,12 +1,16 @@
 import { ConfigError, ConnectionError } from '../../base/errors.ts'
 import type { TokenRequest, TokenResponse } from '../../ports/token-endpoint.ts'
 import type { AccessToken, TokenSource } from './access-token.ts'
+import { assertions, hasClientAssertion } from './assertions.ts'
 import { saslFailure, type LoginPorts } from './sasl-mechanism.ts'
 import type { SaslSettings } from './sasl-settings.ts'
 
 type Options = Readonly<Record<string, string>>
 
 const URL_SETTING = 'sasl.oauthbearer.token.endpoint.url'
+const CLIENT_ID = 'sasl.oauthbearer.client.credentials.client.id'
+const JWT_BEARER = 'urn:ietf:params:oauth:grant-type:jwt-bearer'
+const CLIENT_ASSERTION_TYPE = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer'
 const DEFAULT_TIMEOUT_MS = 5000
 /** The token syntax of RFC 6750, section 2.1. */
 const BEARER_TOKEN = /^[\w.~+/-]+=*$/
@@ -14,53 +18,79 @@ const BEARER_TOKEN = /^[\w.~+/-]+=*$/
 const OAUTH_ERROR = /^(?:invalid|unauthorized|unsupported|access)_[a-z_]{1,30}$/
 
 /**
- * Obtains tokens with the client credentials grant (KIP-768), or reads them from a `file:` URL. An
- * unavailable endpoint causes a `ConnectionError`, so the client retries with its reconnect
- * backoff. Throws `ConfigError`.
+ * Obtains tokens with the client credentials grant (KIP-768) or the JWT bearer grant (KIP-1139), or
+ * reads them from a `file:` URL. An unavailable endpoint causes a `ConnectionError`, so the client
+ * retries with its reconnect backoff. Throws `ConfigError`.
  */
 export function endpointTokens(
   settings: SaslSettings,
   options: Options,
-  { clock, network: { tokenEndpoint } }: LoginPorts,
+  ports: LoginPorts,
 ): TokenSource {
-  const request = tokenRequest(settings, options)
+  const { tokenEndpoint } = ports.network
+  const nextRequest = tokenRequests(settings, options, ports)
   const setting = settings.nameOf(URL_SETTING)
   if (tokenEndpoint === undefined) {
     throw new ConfigError(`${setting} cannot be used on a simulated or in-process network`)
   }
-  const isFile = request.url.startsWith('file:')
-  return (done) =>
+  return (done) => {
+    const request = nextRequest()
+    const isFile = request.url.startsWith('file:')
     tokenEndpoint.request(request, (result) => {
       if (result instanceof ConnectionError) {
         done(new ConnectionError(`${setting}: ${result.message}`, { cause: result }))
       } else if (result instanceof Error) done(saslFailure(`${setting}: ${result.message}`))
       else if (isFile) done(accessToken(setting, result.body.trim(), 0))
-      else done(parseResponse(setting, result, clock.wallMs()))
+      else done(parseResponse(setting, result, ports.clock.wallMs()))
     })
+  }
 }
 
-function tokenRequest(settings: SaslSettings, options: Options): TokenRequest {
-  settings.requireClass('sasl.oauthbearer.jwt.retriever.class', [
+/** Returns a function, because each assertion has its own times and ID. */
+function tokenRequests(
+  settings: SaslSettings,
+  options: Options,
+  ports: LoginPorts,
+): () => TokenRequest {
+  const retriever = settings.requireClass('sasl.oauthbearer.jwt.retriever.class', [
     'oauthbearer.DefaultJwtRetriever',
     'oauthbearer.ClientCredentialsJwtRetriever',
     'oauthbearer.FileJwtRetriever',
+    'oauthbearer.JwtBearerJwtRetriever',
   ])
-  for (const name of ['file', 'private.key.file']) {
-    const property = `sasl.oauthbearer.assertion.${name}`
-    if (settings.text(property) === null) continue
-    throw new ConfigError(`${settings.nameOf(property)} is not supported; use a client secret`)
+  const endpoint = endpointOf(settings, options)
+  if (endpoint.url.startsWith('file:')) return () => ({ ...endpoint, form: '' })
+
+  const isJwtBearer = retriever === 'oauthbearer.JwtBearerJwtRetriever'
+  const form = new URLSearchParams({ grant_type: isJwtBearer ? JWT_BEARER : 'client_credentials' })
+  const scope = settings.text('sasl.oauthbearer.scope') ?? options['scope']?.trim() ?? ''
+  if (scope !== '') form.set('scope', scope)
+  if (!isJwtBearer && !hasClientAssertion(settings)) {
+    const authorization = basicAuthorization(settings, options)
+    return () => ({ ...endpoint, form: form.toString(), authorization })
   }
+
+  if (!isJwtBearer) {
+    form.set('client_assertion_type', CLIENT_ASSERTION_TYPE)
+    const clientId = settings.text(CLIENT_ID) ?? options['clientId']?.trim() ?? ''
+    if (clientId !== '') form.set('client_id', clientId)
+  }
+  const parameter = isJwtBearer ? 'assertion' : 'client_assertion'
+  const nextAssertion = assertions(settings, ports)
+  return () => ({
+    ...endpoint,
+    form: form.toString(),
+    assertion: { ...nextAssertion(), parameter },
+  })
+}
+
+function endpointOf(settings: SaslSettings, options: Options): Omit<TokenRequest, 'form'> {
   const url = URL.parse(settings.text(URL_SETTING) ?? '')
   if (url === null || !['http:', 'https:', 'file:'].includes(url.protocol)) {
     throw new ConfigError(`${settings.nameOf(URL_SETTING)} must be an http, https or file URL`)
   }
-  const scope = settings.text('sasl.oauthbearer.scope') ?? options['scope']?.trim() ?? ''
-  const form = new URLSearchParams({ grant_type: 'client_credentials' })
-  if (scope !== '') form.set('scope', scope)
   return {
     url: url.href,
-    authorization: url.protocol === 'file:' ? '' : basicAuthorization(settings, options),
-    form: form.toString(),
     // As in Kafka, the JAAS options configure TLS for the identity provider.
     tls: Object.fromEntries(Object.entries(options).filter(([name]) => name.startsWith('ssl.'))),
     timeoutMs:

@@ -45,7 +45,7 @@ export function oauthBearerMechanism(
   const tokens = new TokenCache(source, settings, ports.clock)
   return {
     name: 'OAUTHBEARER',
-    start: (done) =>
+    start: (_host, done) =>
       tokens.get((token) => {
         if (token instanceof Error) done(token)
         else done(bearerClient(token.value, extensions, () => tokens.discard(token)))
@@ -59,13 +59,13 @@ function bearerClient(token: string, extensions: string, onRejected: () => void)
     initialResponse: Buffer.from(
       `n,,${SEPARATOR}auth=Bearer ${token}${SEPARATOR}${extensions}${SEPARATOR}`,
     ),
-    respond: (challenge) => {
-      if (rejection !== null) throw saslFailure(rejection)
-      if (challenge.length === 0) return null
+    respond: (challenge, done) => {
+      if (rejection !== null) return done(saslFailure(rejection))
+      if (challenge.length === 0) return done(null)
       // The challenge describes the error. The server fails the exchange once it is acknowledged.
       rejection = challenge.toString('utf8')
       onRejected()
-      return Buffer.from(SEPARATOR)
+      done(Buffer.from(SEPARATOR))
     },
   }
 }

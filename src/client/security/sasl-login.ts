@@ -1,6 +1,7 @@
 import { ConfigError } from '../../base/errors.ts'
-import { parseJaasEntry, type JaasEntry } from '../../base/jaas-config.ts'
+import { KRB5_MODULE, parseJaasEntry, type JaasEntry } from '../../base/jaas-config.ts'
 import { SCRAM_MECHANISMS } from '../../base/scram.ts'
+import { gssapiMechanism } from './gssapi-mechanism.ts'
 import { oauthBearerMechanism } from './oauth-bearer-mechanism.ts'
 import {
   credentialsOf,
@@ -14,24 +15,25 @@ import { ScramLogin } from './scram-mechanism.ts'
 const PLAIN_MODULE = `${SECURITY_PACKAGE}.plain.PlainLoginModule`
 const SCRAM_MODULE = `${SECURITY_PACKAGE}.scram.ScramLoginModule`
 const OAUTH_MODULE = `${SECURITY_PACKAGE}.oauthbearer.OAuthBearerLoginModule`
-const MECHANISMS = ['PLAIN', ...SCRAM_MECHANISMS.map(({ name }) => name), 'OAUTHBEARER']
+const MECHANISMS = ['PLAIN', ...SCRAM_MECHANISMS.map(({ name }) => name), 'OAUTHBEARER', 'GSSAPI']
 
 /** Creates the mechanism that `sasl.mechanism` and `sasl.jaas.config` describe. Throws `ConfigError`. */
 export function saslMechanismOf(properties: SaslProperties, ports: LoginPorts): SaslMechanism {
   const settings = new SaslSettings(properties)
-  const name = settings.text('sasl.mechanism')
-  if (name === null || !MECHANISMS.includes(name)) {
-    const found = name === null ? 'not set and defaults to GSSAPI' : `"${name}"`
+  const name = settings.text('sasl.mechanism') ?? 'GSSAPI'
+  if (!MECHANISMS.includes(name)) {
     throw new ConfigError(
-      `${settings.nameOf('sasl.mechanism')} is ${found}, but only ${MECHANISMS.join(', ')} are supported`,
+      `${settings.nameOf('sasl.mechanism')} is "${name}", but only ${MECHANISMS.join(', ')} are supported`,
     )
   }
   settings.requireClass('sasl.login.class', [
     'authenticator.DefaultLogin',
+    'kerberos.KerberosLogin',
     'oauthbearer.internals.OAuthBearerRefreshingLogin',
   ])
   settings.requireClass('sasl.client.callback.handler.class', [
     'authenticator.SaslClientCallbackHandler',
+    'kerberos.KerberosClientCallbackHandler',
     'oauthbearer.internals.OAuthBearerSaslClientCallbackHandler',
   ])
   if (name === 'OAUTHBEARER') {
@@ -40,6 +42,7 @@ export function saslMechanismOf(properties: SaslProperties, ports: LoginPorts): 
   settings.requireClass('sasl.login.callback.handler.class', [
     'authenticator.AbstractLogin$DefaultLoginCallbackHandler',
   ])
+  if (name === 'GSSAPI') return gssapiMechanism(settings, jaasEntry(settings, [KRB5_MODULE]), ports)
   const mechanism = SCRAM_MECHANISMS.find((each) => each.name === name)
   // Both modules only pass on the user name and password, so Java accepts either one.
   const modules = [PLAIN_MODULE, SCRAM_MODULE]
@@ -54,10 +57,16 @@ export function saslMechanismOf(properties: SaslProperties, ports: LoginPorts): 
 function jaasEntry(settings: SaslSettings, modules: readonly string[]): JaasEntry {
   const name = settings.nameOf('sasl.jaas.config')
   const text = settings.text('sasl.jaas.config')
+  // Whoever forgets to set the mechanism does not expect an error about Kerberos.
+  const mechanism = settings.text('sasl.mechanism')
+  const state = mechanism === null ? 'not set and defaults to GSSAPI' : `"${mechanism}"`
+  const context = `${settings.nameOf('sasl.mechanism')} is ${state}, but ${name}`
   if (text === null) {
-    throw new ConfigError(`${name} is not set, expected "${modules[0]} required OPTIONS;"`)
+    throw new ConfigError(`${context} is not set, expected "${modules[0]} required OPTIONS;"`)
   }
   const entry = parseJaasEntry(name, text)
   if (modules.includes(entry.loginModule)) return entry
-  throw new ConfigError(`${name} has the login module ${entry.loginModule}, expected ${modules[0]}`)
+  throw new ConfigError(
+    `${context} has the login module ${entry.loginModule}, expected ${modules[0]}`,
+  )
 }

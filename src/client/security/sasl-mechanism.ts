@@ -10,17 +10,17 @@ export type LoginPorts = Omit<ClientPorts, 'events'>
 export interface SaslClient {
   readonly initialResponse: Buffer
   /**
-   * Returns the response to the server's challenge, or null if the exchange is complete. Throws
-   * `KafkaError` if the challenge is invalid.
+   * Passes on the response to the server's challenge, null if the exchange is complete, or an error
+   * if the challenge is invalid. `done` may be called synchronously.
    */
-  readonly respond: (challenge: Buffer) => Buffer | null
+  readonly respond: (challenge: Buffer, done: (response: Buffer | Error | null) => void) => void
 }
 
 /** A SASL mechanism with its credentials, shared by all connections of a client. */
 export interface SaslMechanism {
   readonly name: string
-  /** Starts an exchange. `done` may be called synchronously. */
-  readonly start: (done: (client: SaslClient | Error) => void) => void
+  /** Starts an exchange with the broker on `host`. `done` may be called synchronously. */
+  readonly start: (host: string, done: (client: SaslClient | Error) => void) => void
 }
 
 export interface Credentials {
@@ -39,7 +39,8 @@ export function credentialsOf(setting: string, { options }: JaasEntry): Credenti
 /** PLAIN (RFC 4616), without an authorization ID. */
 export function plainMechanism({ username, password }: Credentials): SaslMechanism {
   const initialResponse = Buffer.from(`\0${username}\0${password}`)
-  return { name: 'PLAIN', start: (done) => done({ initialResponse, respond: () => null }) }
+  const client: SaslClient = { initialResponse, respond: (_challenge, done) => done(null) }
+  return { name: 'PLAIN', start: (_host, done) => done(client) }
 }
 
 export function saslFailure(message: string): KafkaError {

@@ -8,7 +8,7 @@ import type { Api, Input } from '../../wire/schema.ts'
 import { Writer } from '../../wire/writer.ts'
 import { KafkaError } from '../kafka-error.ts'
 import { ApiVersions } from '../network/api-versions.ts'
-import type { SaslClient, SaslMechanism } from './sasl-mechanism.ts'
+import { saslFailure, type SaslClient, type SaslMechanism } from './sasl-mechanism.ts'
 
 /** Java re-authenticates after 85% to 95% of the session's lifetime. */
 const LIFETIME_FRACTION = 0.85
@@ -20,6 +20,8 @@ type ExchangeVersion = number | 'raw'
 
 /** The connection that a session authenticates. */
 export interface SaslTransport {
+  /** The broker's host, which is part of its Kerberos principal. */
+  readonly host: string
   /** Sends a request ahead of the queued ones. `done` is not called if the connection fails. */
   readonly send: <Req, Res>(
     api: Api<Req, Res>,
@@ -64,7 +66,7 @@ export class SaslSession {
   authenticate(): void {
     if (this.#isAuthenticating) return
     this.#isAuthenticating = true
-    this.#mechanism.start((client) => {
+    this.#mechanism.start(this.#transport.host, (client) => {
       if (client instanceof Error) this.#transport.onFailed(client)
       else if (this.#version === null) this.#negotiate(client)
       else this.#handshake(client, this.#version)
@@ -80,6 +82,10 @@ export class SaslSession {
       const version = new ApiVersions(response, this.#transport.knownApis).choose(
         saslAuthenticateApi,
       )
+      // Such a broker does not respond to the last token, so success looks like silence.
+      if (version instanceof Error && this.#mechanism.name === 'GSSAPI') {
+        return this.#transport.onFailed(saslFailure('GSSAPI needs a broker of Kafka 1.0 or later'))
+      }
       this.#version = version instanceof Error ? 'raw' : version
       this.#handshake(client, this.#version)
     })
@@ -109,17 +115,12 @@ export class SaslSession {
   }
 
   #exchange(client: SaslClient, version: ExchangeVersion, authBytes: Buffer): void {
-    const onToken = (token: Buffer, lifetimeMs = 0): void => {
-      let next: Buffer | null
-      try {
-        next = client.respond(token)
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error
-        return this.#transport.onFailed(error)
-      }
-      if (next === null) this.#complete(lifetimeMs)
-      else this.#exchange(client, version, next)
-    }
+    const onToken = (token: Buffer, lifetimeMs = 0): void =>
+      client.respond(token, (next) => {
+        if (next === null) this.#complete(lifetimeMs)
+        else if (next instanceof Error) this.#transport.onFailed(next)
+        else this.#exchange(client, version, next)
+      })
 
     if (version === 'raw') return this.#transport.sendToken(frameOf(authBytes), onToken)
     this.#transport.send(saslAuthenticateApi, version, { authBytes }, (response) => {

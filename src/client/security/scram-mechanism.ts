@@ -40,19 +40,18 @@ export class ScramLogin implements SaslMechanism {
     this.#options = options
   }
 
-  start(done: (client: SaslClient) => void): void {
+  start(_host: string, done: (client: SaslClient) => void): void {
     const { mechanism, username, isToken, random } = this.#options
     const nonce = random.bytes(NONCE_BYTES).toString('hex')
     const name = username.replaceAll('=', '=3D').replaceAll(',', '=2C')
     const clientFirst = `n=${name},r=${nonce}${isToken ? ',tokenauth=true' : ''}`
     let signature: Buffer | null = null
-    const respond = (challenge: Buffer): Buffer | null => {
+    const step = (challenge: Buffer): Buffer | Error | null => {
       const message = challenge.toString('utf8')
-      if (signature !== null) {
-        verifyServerFinal(message, signature)
-        return null
-      }
-      const { serverNonce, salt, iterations } = parseServerFirst(message, nonce)
+      if (signature !== null) return checkServerFinal(message, signature)
+      const serverFirst = parseServerFirst(message, nonce)
+      if (serverFirst instanceof Error) return serverFirst
+      const { serverNonce, salt, iterations } = serverFirst
       const saltedPassword = this.#saltedPassword(salt, iterations)
       const withoutProof = `c=${Buffer.from(GS2_HEADER).toString('base64')},r=${serverNonce}`
       const authMessage = `${clientFirst},${message},${withoutProof}`
@@ -60,7 +59,10 @@ export class ScramLogin implements SaslMechanism {
       const proof = scramProofOf(mechanism, saltedPassword, authMessage)
       return Buffer.from(`${withoutProof},p=${proof.toString('base64')}`)
     }
-    done({ initialResponse: Buffer.from(GS2_HEADER + clientFirst), respond })
+    done({
+      initialResponse: Buffer.from(GS2_HEADER + clientFirst),
+      respond: (challenge, respond) => respond(step(challenge)),
+    })
   }
 
   #saltedPassword(salt: string, iterations: number): Buffer {
@@ -78,26 +80,26 @@ export class ScramLogin implements SaslMechanism {
 function parseServerFirst(
   message: string,
   nonce: string,
-): { readonly serverNonce: string; readonly salt: string; readonly iterations: number } {
+): { readonly serverNonce: string; readonly salt: string; readonly iterations: number } | Error {
   const [, serverNonce, salt = '', count] = SERVER_FIRST.exec(message) ?? []
-  if (serverNonce === undefined) throw saslFailure('Invalid SCRAM server first message')
+  if (serverNonce === undefined) return saslFailure('Invalid SCRAM server first message')
   if (!serverNonce.startsWith(nonce)) {
-    throw saslFailure('Invalid SCRAM server nonce: it does not start with the client nonce')
+    return saslFailure('Invalid SCRAM server nonce: it does not start with the client nonce')
   }
   const iterations = Number(count)
   if (iterations < MIN_SCRAM_ITERATIONS || iterations > MAX_ITERATIONS) {
-    throw saslFailure(
+    return saslFailure(
       `The server requested ${iterations} SCRAM iterations, expected ${MIN_SCRAM_ITERATIONS} to ${MAX_ITERATIONS}`,
     )
   }
   return { serverNonce, salt, iterations }
 }
 
-function verifyServerFinal(message: string, signature: Buffer): void {
+function checkServerFinal(message: string, signature: Buffer): Error | null {
   const [, kind, value = ''] = SERVER_FINAL.exec(message) ?? []
-  if (kind === 'e') throw saslFailure(`SCRAM authentication failed: ${value}`)
-  if (Buffer.from(value, 'base64').equals(signature)) return
-  throw saslFailure(
+  if (kind === 'e') return saslFailure(`SCRAM authentication failed: ${value}`)
+  if (Buffer.from(value, 'base64').equals(signature)) return null
+  return saslFailure(
     "Invalid SCRAM server signature: the server does not have the user's credential",
   )
 }

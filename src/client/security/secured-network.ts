@@ -24,6 +24,8 @@ export interface SecuredNetworkOptions extends LoginPorts, Pick<ConnectionSecuri
   readonly properties: Properties
   /** Maps a property to the name under which the user sets it, for error messages. */
   readonly nameOf?: (property: string) => string
+  /** A node's login never comes from the JAAS file's `KafkaClient` entry. */
+  readonly isNode?: boolean
 }
 
 /**
@@ -40,7 +42,8 @@ export function securedNetwork(options: SecuredNetworkOptions): ClientNetwork {
     )
   }
   const { properties } = options
-  const sasl = protocol === 'SSL' ? null : saslMechanismOf({ properties, nameOf }, options)
+  const sasl =
+    protocol === 'SSL' ? null : saslMechanismOf({ properties: withLogin(options), nameOf }, options)
   const tls = Object.fromEntries(
     Object.entries(properties).filter(([name]) => /^(ssl\.|security\.providers$)/.test(name)),
   )
@@ -51,4 +54,11 @@ export function securedNetwork(options: SecuredNetworkOptions): ClientNetwork {
     connect: ({ host, port }, handler) =>
       network.connect(usesTls ? { host, port, tls } : { host, port }, handler),
   }
+}
+
+/** As in Java, `sasl.jaas.config` takes precedence over the JAAS file. */
+function withLogin({ properties, network, isNode = false }: SecuredNetworkOptions): Properties {
+  if (isNode || properties['sasl.jaas.config']?.trim()) return properties
+  const login = network.clientLogin?.(properties['sasl.mechanism']?.trim() || 'GSSAPI') ?? ''
+  return { ...properties, 'sasl.jaas.config': login }
 }

@@ -3,6 +3,7 @@ import { unsecuredJwt } from '../../base/unsecured-jwt.ts'
 import { withPrefix } from '../../base/with-prefix.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { TokenSource } from './access-token.ts'
+import { saslFailure } from './sasl-mechanism.ts'
 
 type Options = Readonly<Record<string, string>>
 
@@ -16,10 +17,12 @@ export function unsecuredTokens(setting: string, options: Options, clock: Clock)
   const claims = claimsOf(setting, options)
   const principalClaim = options['unsecuredLoginPrincipalClaimName']?.trim() || 'sub'
   if (typeof claims[principalClaim] !== 'string') {
-    throw new ConfigError(
+    const problem =
       `${setting} must have the option unsecuredLoginStringClaim_${principalClaim}="USER", ` +
-        'unless sasl.oauthbearer.token.endpoint.url is used',
-    )
+      'unless sasl.oauthbearer.token.endpoint.url is used'
+    if (Object.keys(options).length > 0) throw new ConfigError(problem)
+    // As in Kafka, a broker that only validates tokens starts, and fails if it has to log in.
+    return (done) => done(saslFailure(problem))
   }
   const lifetimeOption = 'unsecuredLoginLifetimeSeconds'
   const lifetime = options[lifetimeOption] ?? String(DEFAULT_LIFETIME_SECONDS)

@@ -222,6 +222,7 @@ function unchecked(issuer: TokenIssuer): Conversations {
   return {
     'no audience': attempt(issuer.sign({ name: 'carol', aud: undefined })),
     'an audience': attempt(issuer.sign({ name: 'carol' })),
+    'another issuer': attempt(issuer.sign({ name: 'carol', iss: 'https://other.invalid' })),
     'no principal claim': attempt(issuer.sign({ aud: undefined })),
   }
 }

@@ -173,7 +173,12 @@ function saslProperties(jwksUrl: string): Properties {
       'sasl.oauthbearer.expected.audience': `${AUDIENCE},other`,
       'sasl.oauthbearer.expected.issuer': ISSUER,
     },
-    unchecked: { ...signed, 'sasl.oauthbearer.sub.claim.name': 'name' },
+    unchecked: {
+      ...signed,
+      'sasl.oauthbearer.sub.claim.name': 'name',
+      'sasl.oauthbearer.allow.unverified.audience': 'true',
+      'sasl.oauthbearer.allow.unverified.issuer': 'true',
+    },
     encrypted: { ...plain, 'sasl.enabled.mechanisms': 'PLAIN' },
   }
   return Object.fromEntries(

@@ -42,7 +42,7 @@ export class SaslClient {
   }
 
   /** A token without a header, as before Kafka 1.0. */
-  sendBareToken(token: string): Promise<Buffer | typeof CLOSED> {
+  sendBareToken(token: string | Buffer): Promise<Buffer | typeof CLOSED> {
     const size = Buffer.alloc(4)
     size.writeInt32BE(Buffer.byteLength(token))
     return this.#exchange(Buffer.concat([size, Buffer.from(token)]))

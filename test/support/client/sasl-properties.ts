@@ -1,16 +1,18 @@
 import type { Properties } from '../../../src/client/index.ts'
 
+const PACKAGE = 'org.apache.kafka.common.security'
 const MODULES = {
-  PLAIN: 'plain.PlainLoginModule',
-  'SCRAM-SHA-256': 'scram.ScramLoginModule',
-  'SCRAM-SHA-512': 'scram.ScramLoginModule',
-  OAUTHBEARER: 'oauthbearer.OAuthBearerLoginModule',
+  PLAIN: `${PACKAGE}.plain.PlainLoginModule`,
+  'SCRAM-SHA-256': `${PACKAGE}.scram.ScramLoginModule`,
+  'SCRAM-SHA-512': `${PACKAGE}.scram.ScramLoginModule`,
+  OAUTHBEARER: `${PACKAGE}.oauthbearer.OAuthBearerLoginModule`,
+  GSSAPI: 'com.sun.security.auth.module.Krb5LoginModule',
 }
 
 export type MechanismName = keyof typeof MODULES
 
 export function jaasLine(mechanism: MechanismName, options = ''): string {
-  return `org.apache.kafka.common.security.${MODULES[mechanism]} required ${options};`
+  return `${MODULES[mechanism]} required ${options};`
 }
 
 /** The configs of a SASL_PLAINTEXT client with these JAAS options. */

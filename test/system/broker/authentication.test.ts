@@ -17,6 +17,7 @@ import { newClusterId, NodeRandom } from '../../../src/real/node-random.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { memoryData, memoryPorts } from '../../../fixture/node/memory-ports.ts'
 import { jaasLine } from '../../../fixture/security/client-access.ts'
+import { KRB5_MODULE } from '../../../src/base/jaas-config.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
@@ -37,6 +38,7 @@ import {
   unsecuredToken,
 } from '../../support/client/oauth-tokens.ts'
 import { CLOSED, SaslClient } from '../../support/client/sasl-client.ts'
+import { eventually } from '../../support/eventually.ts'
 
 const HANDLER = 'listener.name.secure.oauthbearer.sasl.server.callback.handler.class'
 const JAAS = 'listener.name.secure.oauthbearer.sasl.jaas.config'
@@ -44,6 +46,14 @@ const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url'
 const PLAIN = {
   'sasl.enabled.mechanisms': 'PLAIN',
   'listener.name.secure.plain.sasl.jaas.config': jaasLine('PLAIN', { user_alice: 'secret' }),
+}
+const KERBEROS_JAAS = 'listener.name.secure.gssapi.sasl.jaas.config'
+const KEYTAB = `${KRB5_MODULE} required useKeyTab=true keyTab="/absent" principal="kafka/a@B"`
+const KERBEROS = {
+  ...PLAIN,
+  'sasl.enabled.mechanisms': 'PLAIN,GSSAPI',
+  'sasl.kerberos.service.name': 'kafka',
+  [KERBEROS_JAAS]: `${KEYTAB};`,
 }
 const UNSECURED = { 'sasl.enabled.mechanisms': 'OAUTHBEARER', [JAAS]: `${OAUTH_MODULE} required;` }
 const signed = (url: string): Properties => ({
@@ -282,7 +292,10 @@ describe('start-up', () => {
     ['an FTP URL', signed(UNUSED), { [JWKS_URL]: `ftp://${HOST}/keys` }],
     ['a missing JWKS file', signed(UNUSED), { [JWKS_URL]: new URL('none', import.meta.url).href }],
     ['a file that is not a JWKS', signed(UNUSED), { [JWKS_URL]: import.meta.url }],
-    ['Kerberos', PLAIN, { 'sasl.enabled.mechanisms': 'PLAIN,GSSAPI' }],
+    ['an unknown mechanism', PLAIN, { 'sasl.enabled.mechanisms': 'PLAIN,NTLM' }],
+    ['Kerberos without a login', KERBEROS, { [KERBEROS_JAAS]: '' }],
+    ['Kerberos without a service name', KERBEROS, { 'sasl.kerberos.service.name': '' }],
+    ['an invalid Kerberos rule', KERBEROS, { 'sasl.kerberos.principal.to.local.rules': 'RULE:' }],
     [
       'a lifetime with a unit',
       PLAIN,
@@ -307,6 +320,39 @@ describe('start-up', () => {
       )
     expect(await warnings('ssl.client.auth')).toMatchObject([{ setting: 'ssl.client.auth' }])
     expect(await warnings('listener.name.secure.ssl.client.auth')).toEqual([])
+  })
+
+  // A machine without MIT Kerberos has another reason.
+  it.each([
+    [`${KEYTAB};`, /absent|Linux|libgssapi/],
+    [`${KEYTAB} krb5Conf="/none.conf";`, /none\.conf|Linux/],
+    [jaasLine('PLAIN', {}), /useKeyTab=true/],
+  ])('warns once that GSSAPI is rejected, and serves PLAIN, with %s', async (login, reason) => {
+    const broker = await startBroker({ ...KERBEROS, [KERBEROS_JAAS]: login })
+    const warnings = () => broker.events('authentication.config-warning')
+    await eventually(() => expect(warnings()[0]?.['reason']).toMatch(reason))
+
+    for (const [mechanism, errorCode] of [
+      ['GSSAPI', 58],
+      ['PLAIN', 0],
+    ] as const) {
+      const client = broker.connect()
+      await client.shakeHands(mechanism)
+      expect(await client.authenticate('\0alice\0secret')).toMatchObject({ errorCode })
+    }
+    expect(warnings()).toHaveLength(1)
+  })
+
+  it('warns about a missing audience and issuer, with which Kafka 4.4 does not start', async () => {
+    const unset = {
+      'sasl.oauthbearer.expected.audience': '',
+      'sasl.oauthbearer.expected.issuer': '',
+    }
+    const broker = await createBroker({ ...signed(UNUSED), ...unset })
+    expect(broker.events('authentication.config-warning').map(({ reason }) => reason)).toEqual([
+      expect.stringMatching(/only tokens without an audience.*Kafka 4.4.*unverified.audience=true/),
+      expect.stringMatching(/any issuer.*Kafka 4.4.*unverified.issuer=true/),
+    ])
   })
 
   it('warns about unsigned tokens', async () => {

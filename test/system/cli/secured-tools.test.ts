@@ -1,10 +1,12 @@
 // Commands that create their own clients reach a cluster that requires mutual TLS and SASL.
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { writeProperties } from '../../../fixture/launch/process/properties.ts'
 import { startCluster } from '../../../fixture/index.ts'
+import { jaasLine, saslProperties } from '../../support/client/sasl-properties.ts'
 import { eventually } from '../../support/eventually.ts'
-import { kafkette, type CliProcess } from '../../support/process/cli-process.ts'
+import { kafkette, kafketteWith, type CliProcess } from '../../support/process/cli-process.ts'
 import { wordsOf } from '../../support/process/command-words.ts'
 import { ServerFolder } from '../../support/process/server-files.ts'
 
@@ -41,6 +43,34 @@ beforeAll(async () => {
     await k.stop()
     folder[Symbol.dispose]()
   }
+})
+
+describe('with a JAAS file in KAFKA_OPTS', () => {
+  it.each([
+    ['PLAIN', 'username=alice password=hunter2'],
+    ['SCRAM-SHA-256', 'username=alice password=hunter2'],
+    ['OAUTHBEARER', 'unsecuredLoginStringClaim_sub=alice'],
+  ] as const)(
+    'topics logs in with %s, unless sasl.jaas.config is set',
+    async (mechanism, options) => {
+      const security = { users: { alice: 'hunter2' }, mechanisms: [mechanism] }
+      await using k = await startCluster({ brokers: 1, security, topics: { t: {} } })
+      using folder = new ServerFolder()
+      const list = (entry: string, login: string) => {
+        const jaas = join(folder.path, 'jaas')
+        writeFileSync(jaas, `\uFEFF${entry} {\r\n  ${jaasLine(mechanism, options)} \r\n};\r\n`)
+        const config = { ...saslProperties(mechanism), 'sasl.jaas.config': login }
+        const file = writeProperties(join(folder.path, 'client'), config)
+        const env = { KAFKA_OPTS: `-Djava.security.auth.login.config=${jaas}` }
+        const flags = ['--bootstrap-server', k.bootstrapServers, '--command-config', file]
+        return kafketteWith(env, 'topics', '--list', ...flags).end()
+      }
+
+      expect(await list('KafkaClient', '')).toMatchObject({ code: 0, stdout: 't\n' })
+      expect(await list('Other', jaasLine(mechanism, options))).toMatchObject({ code: 0 })
+      expect((await list('Other', '')).stderr).toContain('has no KafkaClient section')
+    },
+  )
 })
 
 describe('with --command-config', () => {

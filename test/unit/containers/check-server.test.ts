@@ -35,8 +35,29 @@ function errorOf(services: object): Promise<string> {
 }
 
 describe('a plan', () => {
+  it('accepts a Kerberos login whose keytab does not exist', async () => {
+    const login = KERBEROS_LOGIN.replace(';', ' useKeyTab=true keyTab="/absent" principal=kafka;')
+    const kafka = kraftService(9092, {
+      ...KERBEROS,
+      KAFKA_SASL_KERBEROS_SERVICE_NAME: 'kafka',
+      KAFKA_LISTENER_NAME_OUTSIDE_GSSAPI_SASL_JAAS_CONFIG: login,
+    })
+    expect(await errorOf({ kafka })).toBe('no error')
+  })
+
+  it('accepts a worker that gets its tokens from an endpoint', async () => {
+    const connect = restService('connect', {
+      CONNECT_SECURITY_PROTOCOL: 'SASL_PLAINTEXT',
+      CONNECT_SASL_MECHANISM: 'OAUTHBEARER',
+      CONNECT_SASL_JAAS_CONFIG: `${SECURITY}.oauthbearer.OAuthBearerLoginModule required;`,
+      CONNECT_SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL: 'http://127.0.0.1:1/token',
+      CONNECT_SASL_OAUTHBEARER_ASSERTION_FILE: '/assertion',
+    })
+    expect(await errorOf({ kafka: kraftService(9092), connect })).toBe('no error')
+  })
+
   it.each<[string, object, RegExp]>([
-    ['Kerberos', KERBEROS, /sasl.enabled.mechanisms is "GSSAPI"/],
+    ['Kerberos without a login', KERBEROS, /gssapi.sasl.jaas.config is not set/],
     [
       'no JAAS config',
       { ...KERBEROS, KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN' },
@@ -83,7 +104,7 @@ describe('a plan', () => {
         CONNECT_SASL_MECHANISM: 'GSSAPI',
         CONNECT_SASL_JAAS_CONFIG: KERBEROS_LOGIN,
       },
-      /GSSAPI/,
+      /useKeyTab=true/,
     ],
     ['connect', { CONNECT_LISTENERS: 'https://:8083' }, /requires a private key/],
     [
@@ -150,7 +171,7 @@ describe('a plan', () => {
       '4 services cannot start',
       expect.stringMatching(/^unread: its env_file .* does not exist/),
       '  To run without it, add --skip unread',
-      expect.stringMatching(/^kerberos: .*GSSAPI/),
+      expect.stringMatching(/^kerberos: .*Krb5LoginModule/),
       '  To run without it, add --skip kerberos',
       expect.stringMatching(/^oauth: .*unsigned tokens.*add --lenient$/),
       '  To run without it, add --skip oauth',
@@ -188,7 +209,7 @@ describe('a plan', () => {
       '4 services cannot start',
       expect.stringMatching(/^lonely: .*0 of these controllers would run/),
       'kafka: listeners: expected NAME://host:port, found "OUTSIDE://"',
-      expect.stringMatching(/^kerberos: .*GSSAPI/),
+      expect.stringMatching(/^kerberos: .*Krb5LoginModule/),
       expect.stringMatching(/^registry: .*KAFKASTORE_BOOTSTRAP_SERVERS/),
       'a, b form one cluster, but two of them have the same node ID, 1',
       'kerberos and same both publish port 9292',
@@ -204,8 +225,10 @@ describe('a plan', () => {
     })
     const kafka = kraftService(9092, KERBEROS)
 
-    expect(await errorOf({ kafka, ...REGISTRY_AND_CONNECT })).toMatch(/^kafka: .*GSSAPI.*$/)
-    expect(await errorOf({ kafka, other })).toMatch(/^kafka: .*GSSAPI.*$/)
+    expect(await errorOf({ kafka, ...REGISTRY_AND_CONNECT })).toMatch(
+      /^kafka: .*Krb5LoginModule.*$/,
+    )
+    expect(await errorOf({ kafka, other })).toMatch(/^kafka: .*Krb5LoginModule.*$/)
   })
 })
 
@@ -260,6 +283,6 @@ describe('--lenient', () => {
   it('does not accept a setting that Kafka would enforce', async () => {
     const kafka = kraftService(9092, KERBEROS)
 
-    await expect(plan({ kafka }, {}, { lenient: true })).rejects.toThrow('GSSAPI')
+    await expect(plan({ kafka }, {}, { lenient: true })).rejects.toThrow('Krb5LoginModule')
   })
 })

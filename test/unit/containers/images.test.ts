@@ -279,6 +279,14 @@ it.each<Given>([
   expect(() => translate(given)).toThrow('would weaken security')
 })
 
+it('runs Redpanda with SCRAM if GSSAPI is enabled too', () => {
+  const node = broker(
+    redpanda('--set redpanda.enable_sasl=true --set redpanda.sasl_mechanisms=["GSSAPI","SCRAM"]'),
+  )
+  expect(Object.values(node.properties)).toContain('SCRAM-SHA-256,SCRAM-SHA-512')
+  expect(warningsOf(node)).toContain('GSSAPI logins are rejected')
+})
+
 describe('clusters', () => {
   const member = (hostname: string, env: string): Given => ({
     image: CP,

@@ -68,7 +68,7 @@ it.each([
 
 it.each([
   ['remote.log.storage.system.enable', 'true', 'Tiered storage'],
-  ['listener.name.ssl.gssapi.sasl.kerberos.service.name', 'kafka', 'Kerberos'],
+  ['listener.name.ssl.gssapi.sasl.kerberos.kinit.cmd', 'kinit', 'Renew a ticket cache'],
   ['listener.name.SSL.ssl.client.auth', 'required', 'in lower case: ssl, controller.'],
   ['listener.name.ssl.num.partitions', '3', 'num.partitions is not set per listener'],
 ])('warns about %s=%s', (name, value, reason) => {

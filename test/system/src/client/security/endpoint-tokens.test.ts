@@ -22,7 +22,9 @@ function setUp(url: string, options = APP, more: Properties = {}) {
   const mechanism = saslMechanismOf({ properties, nameOf: (name) => name }, ports)
   const start = () =>
     new Promise<SaslClient>((resolve, reject) => {
-      mechanism.start((client) => (client instanceof Error ? reject(client) : resolve(client)))
+      mechanism.start('localhost', (client) =>
+        client instanceof Error ? reject(client) : resolve(client),
+      )
     })
   const token = async () => /Bearer ([\w.-]+)/.exec((await start()).initialResponse.toString())?.[1]
   return { world, start, token }
@@ -69,7 +71,7 @@ describe('sasl.oauthbearer.token.endpoint.url', () => {
     expect(await token()).toBe('t1')
     world.runFor(2000)
     expect(await token()).toBe('t2')
-    ;(await start()).respond(Buffer.from('{"status":"invalid_token"}'))
+    ;(await start()).respond(Buffer.from('{"status":"invalid_token"}'), () => undefined)
     expect(await token()).toBe('t3')
     provider.respond = (response) => response.writeHead(503).end()
     world.runFor(90_000)

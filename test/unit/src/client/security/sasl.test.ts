@@ -146,6 +146,19 @@ describe('SASL', () => {
     )
   })
 
+  it('fails only the login if OAUTHBEARER has no options, as a broker may need none', async () => {
+    const { world, client } = setUp(saslProperties('OAUTHBEARER'))
+    const admin = client.admin()
+    await expect(settle(world, admin.listTopics())).rejects.toThrow('unsecuredLoginStringClaim_sub')
+  })
+
+  const kerberos = (options: string) => saslProperties('GSSAPI', options)
+
+  it('fails a Kerberos login on a simulated network, without retrying', async () => {
+    const { world, client } = setUp(kerberos('useTicketCache=true serviceName=kafka'))
+    await expect(settle(world, client.admin().listTopics())).rejects.toThrow('not available')
+  })
+
   const oauth = (options: string) => saslProperties('OAUTHBEARER', options)
   const endpoint = { 'sasl.oauthbearer.token.endpoint.url': 'https://idp.invalid/token' }
   it.each<[Properties, string]>([
@@ -158,11 +171,21 @@ describe('SASL', () => {
     [{ ...PLAIN, 'sasl.login.class': 'a.B' }, 'sasl.login.class is a.B'],
     [{ ...PLAIN, 'sasl.client.callback.handler.class': 'a.B' }, 'sasl.client.callback.handler'],
     [{ ...oauth(''), 'sasl.login.callback.handler.class': 'a.B' }, 'sasl.login.callback.handler'],
-    [oauth(''), 'unsecuredLoginStringClaim_sub'],
+    [oauth('unsecuredLoginLifetimeSeconds=1'), 'unsecuredLoginStringClaim_sub'],
     [oauth('unsecuredLoginNumberClaim_exp=1'), 'cannot set the claim "exp"'],
     [oauth('unsecuredLoginStringClaim_sub=a unsecuredLoginExtension_auth=hunter2'), '"auth"'],
     [{ ...oauth('clientSecret=hunter2'), ...endpoint }, 'JAAS option clientId must be set'],
-    [{ ...oauth(''), ...endpoint, 'sasl.oauthbearer.assertion.file': 'f' }, 'assertion.file'],
+    [
+      { ...oauth(''), ...endpoint, 'sasl.oauthbearer.assertion.claim.iss': 'a' },
+      'private.key.file',
+    ],
+    [kerberos('principal=a'), 'useKeyTab=true or useTicketCache=true'],
+    [kerberos('useKeyTab=true'), 'the option principal'],
+    [kerberos('useTicketCache=true'), 'GSSAPI needs sasl.kerberos.service.name'],
+    [
+      { ...kerberos('useTicketCache=true serviceName=a'), 'sasl.kerberos.service.name': 'b' },
+      'is "b", but the JAAS option serviceName is "a"',
+    ],
     [
       { ...oauth(''), 'sasl.oauthbearer.token.endpoint.url': 'ftp://a:hunter2@b' },
       'http, https or',
