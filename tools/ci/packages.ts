@@ -28,6 +28,9 @@ export const MORE_SYSTEM_PACKAGES: DebianPackages = {
   'redis-server': 'command -v redis-server',
   'g++': 'command -v g++',
   make: 'command -v make',
+  'krb5-kdc krb5-admin-server krb5-user': 'test -x /usr/sbin/kadmin.local && command -v kinit',
+  // PyPI's build of librdkafka has no GSSAPI.
+  'kcat libsasl2-modules-gssapi-mit': 'command -v kcat && ls /usr/lib/*/sasl2/libgssapiv2.so',
   'qemu-user': 'command -v qemu-aarch64',
   'libc6-arm64-cross libstdc++6-arm64-cross': 'test -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6',
 }

@@ -107,7 +107,12 @@ export const PIPELINE: Pipeline = {
       step('chaos:rest', 'timed', SOURCES, `${CHAOS} ${REST}`),
       step('programs:rest', 'timed', SOURCES, `${PROGRAMS} ${REST}`),
       step('sim:rest', 'background', SOURCES, CAMPAIGN),
-      step('comparisons:rest', 'timed', REFERENCES, `${COMPARISONS} ${REST}`),
+      step(
+        'comparisons:rest',
+        'timed',
+        [...REFERENCES, 'more-system-packages'],
+        `${COMPARISONS} ${REST}`,
+      ),
       step('package:rest', 'paired', TARBALL_AND_MORE, `${PACKAGE} ${REST}`),
       step(
         'languages:rest',
