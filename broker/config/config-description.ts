@@ -128,7 +128,8 @@ export function describeGroup(
   const defs = configDefsOf(broker.release)
 
   return publicKeys(defs.group.keys.values()).map((key) => {
-    const brokerName = `group.${key.name}`
+    const brokerName =
+      key.name === 'streams.assignor.name' ? 'group.streams.assignors' : `group.${key.name}`
     const fallback = textOf(key.defaultValue)
     const brokerSynonyms = defs.broker.keys.has(brokerName)
       ? synonymsOf(brokerName, broker)
