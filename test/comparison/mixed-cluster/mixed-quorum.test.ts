@@ -216,7 +216,7 @@ describe.skipIf(kafka === null)('a quorum that starts with one voter', () => {
     expect(outcomes.flatMap(({ violations }) => violations)).toEqual([])
 
     await cluster.until('every committed quota', async () => {
-      const quotas = await cluster.admin.quotas.describe([])
+      const quotas = await cluster.admin.quotas.describe([{ type: 'client-id', name: undefined }])
       const names = new Set(quotas.map(({ entity }) => entity.get('client-id')))
       const missing = metadata.committed.filter((name) => !names.has(name))
       return missing.length === 0 || `missing: ${missing.join(', ')}`
