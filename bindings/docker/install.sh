@@ -10,7 +10,7 @@ for tool in acls broker-api-versions client-metrics cluster configs console-cons
   console-producer console-share-consumer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
   features get-offsets groups leader-election log-dirs metadata-quorum mirror-maker \
   producer-perf-test reassign-partitions share-groups storage streams-groups topics \
-  streams-application-reset transactions; do
+  streams-application-reset transactions verifiable-consumer verifiable-producer; do
   for link in "opt/kafka/bin/kafka-$tool.sh" "usr/local/bin/kafka-$tool.sh" "usr/local/bin/kafka-$tool"; do
     ln -s "$scripts/kafka-tool.sh" "$link"
   done

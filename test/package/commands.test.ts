@@ -67,6 +67,12 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
     '$B --topic perf --num-records 5 --producer-acks 1 --record-size 10',
     /^Avg latency/m,
   ],
+  ['verifiable-producer', '$B --topic numbers --max-messages 2', /"sent":2,"acked":2/],
+  [
+    'verifiable-consumer',
+    '$B --topic numbers --group-id counting --max-messages 2',
+    /"offset":2\}\],"success":true/,
+  ],
   ['bench', '$B --warm-up 0 --runs 1 --max-bytes 1MiB', /acknowledged records are in the log/],
   [
     'connect-internal-topics',
@@ -132,6 +138,28 @@ it('the server finds its configuration descriptions', async ({ onTestFinished })
     includeDocumentation: true,
   })
   expect(topic?.configs[0]?.documentation).toMatch(/\w+ \w+/)
+})
+
+it('server-stop stops a server that was started under the name of its script', async () => {
+  const [port, controllerPort] = [await findFreePort(), await findFreePort()]
+  project.write(
+    'stopped.properties',
+    `process.roles=broker,controller
+    node.id=7
+    listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}
+    controller.listener.names=CONTROLLER
+    controller.quorum.voters=7@127.0.0.1:${controllerPort}
+    log.dirs=stopped-data`,
+  )
+  // With its own cache directory, server-stop cannot find any other server.
+  const kafkette = 'XDG_CACHE_HOME="$PWD/stopped-cache" kafkette'
+  await using server = project.start(
+    `${kafkette} kafka-server-start.sh stopped.properties --format`,
+  )
+  await vi.waitFor(() => expect(server.output).toMatch(/^ready/m), PATIENCE_MS)
+
+  expect(await project.run(`${kafkette} kafka-server-stop.sh`)).toContain('stopped node 7')
+  expect(await server.exited).toBe(0)
 })
 
 describe('kafkette schema-registry', () => {
@@ -210,6 +238,7 @@ it('every command has a test', () => {
     'schema-registry',
     'connect-mirror-maker',
     'mirror-maker',
+    'server-stop',
     // Other files in this folder run these commands.
     'compose',
     'containers',
