@@ -57,6 +57,8 @@ const RUNNER = fileURLToPath(new URL('ToolRunner.java', import.meta.url))
 /** A tool that calls System.exit leaks its client, so the JVM is replaced periodically. */
 const RUNS_PER_JVM = 50
 const ALONE_TIMEOUT_MS = 100_000
+/** Java 25 otherwise warns on standard error when a compression codec loads. */
+const QUIET_JVM = ['--enable-native-access=ALL-UNNAMED', '--sun-misc-unsafe-memory-access=allow']
 
 interface Runner {
   readonly jvm: LaunchedProcess
@@ -86,8 +88,10 @@ export class KafkaTools implements Disposable {
 
   /** Uses a separate JVM, for a tool that reads standard input or has a shutdown hook. */
   async runAlone(tool: DataToolName, line: string, input = ''): Promise<ToolOutcome> {
-    const command = this.#runtime.javaCommand(MAIN_CLASSES[tool], 'off')
-    const jvm = new LaunchedProcess([...command, ...line.split(' ')], { maxOutputChars: Infinity })
+    const [java, ...command] = this.#runtime.javaCommand(MAIN_CLASSES[tool], 'off')
+    const jvm = new LaunchedProcess([java, ...QUIET_JVM, ...command, ...line.split(' ')], {
+      maxOutputChars: Infinity,
+    })
     jvm.child.stdin.end(input)
     const { code, stdout, stderr } = await jvm.wait(ALONE_TIMEOUT_MS)
     return { code: code ?? -1, out: stdout, err: stderr }
