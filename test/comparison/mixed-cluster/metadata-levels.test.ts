@@ -52,6 +52,8 @@ const CASES: readonly Case[] = [
     hasSnapshots: false,
     version: kafkaVersion(),
   },
+  { levels: ['3.5-IV2'], hasSnapshots: false, version: kafkaVersion() },
+  { levels: ['3.7-IV0'], hasSnapshots: true, version: kafkaVersion() },
   { levels: ['3.5-IV2', '3.9-IV0'], hasSnapshots: true, version: '3.9.1' },
   { levels: ['4.3-IV0'], hasSnapshots: true, version: '4.3.1' },
 ]
@@ -91,7 +93,9 @@ async function createCluster(hasSnapshots: boolean) {
   async function start(id: number, distribution: Distribution): Promise<LaunchedProcess> {
     const server = serverOf(id, distribution)
     const process = server.launch()
-    onTestFinished(async () => void (await process.stop('SIGKILL')))
+    onTestFinished(async () => {
+      await process.stop('SIGKILL')
+    })
     await process.waitUntil('start', async () => (await server.liveBrokerIds()).includes(id), WAIT)
     return process
   }
