@@ -88,6 +88,7 @@ describe.skipIf(!hasKerberos())('Kerberos', () => {
     for (const file of files) await format(file)
     await using first = kafketteWith(env, 'server', files[0]!.path)
     await using second = kafketteWith(env, 'server', files[1]!.path)
+    for (const server of [first, second]) await server.text(/Kafka Server started/)
 
     const bootstrapServers = `localhost:${files[0]!.port}`
     const login = loginOf(kdc, 'alice')
