@@ -1,7 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { trimValue } from '../../src/base/config-value.ts'
-import { boundsOf, splitList } from '../group/group-config.ts'
-import { STICKY_ASSIGNOR } from '../group/streams/sticky-assignor.ts'
+import { boundsOf, splitList, STICKY_ASSIGNOR } from '../group/group-config.ts'
 import { releaseOf } from '../release/release.ts'
 import { groupConfigDef } from './config.ts'
 

@@ -8,6 +8,8 @@ import { resolveRules, type Rules } from '../release/rules.ts'
 const MINUTE_MS = 60_000
 /** Kafka can also load custom assignors by class name; Kafkette cannot. */
 const CONSUMER_ASSIGNORS: readonly string[] = ['uniform', 'range']
+/** The name of Kafka's only built-in task assignor. */
+export const STICKY_ASSIGNOR = 'sticky'
 /** The only topology description plugin that Kafka ships (KIP-1331). */
 const IN_MEMORY_PLUGIN = 'org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin'
 /** The broker configs that bound these group configs, where they are not `min.*` and `max.*`. */

@@ -13,12 +13,12 @@ import { asForConsumerGroups } from '../consumer-groups/consumer-group-options.t
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
 const SCOPES = ['all-topics', 'from-file', 'topic']
 const SCENARIOS = [
-  'from-file',
-  'to-current',
+  'to-offset',
   'to-datetime',
   'to-earliest',
   'to-latest',
-  'to-offset',
+  'to-current',
+  'from-file',
 ]
 
 export const SHARE_GROUP_OPTIONS: readonly OptionSpec[] = [
@@ -94,7 +94,7 @@ function checkReset(options: ParsedOptions): void {
   forbidTogether(options, 'topic', ['all-topics', 'from-file'])
   forbidTogether(options, 'all-topics', ['from-file'])
   if (!SCENARIOS.some((name) => options.has(name))) {
-    reject(`takes one of these options: ${shownNames(SCENARIOS)}`)
+    reject(`takes one of these options: ${shownNames(SCENARIOS.toSorted())}`)
   }
   allowOnlyOne(options, SCENARIOS)
 }

@@ -10,7 +10,7 @@ import { javaList } from '../java-values.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
-/** Prints each group's topology as Java's `Topology.describe` does. Returns 1 if one is missing. */
+/** Prints each group's topology in the format of `Topology.describe`. Returns 1 if one is missing. */
 export async function describeTopologies(
   admin: Admin,
   options: ParsedOptions,

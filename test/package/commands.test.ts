@@ -36,6 +36,7 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
     /principal=User:alice, host=\*, operation=READ/,
   ],
   ['consumer-groups', '$B --describe --group shipping', /shipping +orders +0 +2 +2 +0/],
+  ['console-share-consumer', '$B --topic orders --timeout-ms 1', /Processed a total of 0/],
   ['share-groups', '$B --list --state', /GROUP +STATE/],
   ['streams-groups', '$B --list --state', /GROUP +STATE/],
   [

@@ -9,9 +9,6 @@ import {
   type Tasks,
 } from './tasks.ts'
 
-/** The name of Kafka's only built-in task assignor. */
-export const STICKY_ASSIGNOR = 'sticky'
-
 export interface StreamsAssignorMember {
   readonly memberId: string
   readonly processId: string

@@ -5,6 +5,7 @@ import { startCluster } from '../../../fixture/index.ts'
 import { ApacheKafka } from '../../../fixture/launch/apache-kafka/apache-kafka.ts'
 import { LocalCluster } from '../../../fixture/launch/process/local-cluster.ts'
 import { realPorts } from '../../../fixture/launch/real-ports.ts'
+import { nullOnError } from '../../../src/base/errors.ts'
 import {
   AlterOperation,
   ConfigResourceType,
@@ -14,6 +15,7 @@ import {
   type Client,
   type ConsumerRecord,
   type Properties,
+  type ShareRecord,
 } from '../../../src/client/index.ts'
 import { Recording } from '../../../tools/recording.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -23,15 +25,14 @@ interface Scenario {
   readonly name: string
   readonly values?: readonly (string | null)[]
   readonly compression?: string
-  /** Default: reject. With `null`, the member lets its locks expire. */
-  readonly verdict?: (offset: number) => AcknowledgeType | null
+  /** Default: reject. With `null`, the member lets its lock expire. */
+  readonly verdict?: (record: ShareRecord) => AcknowledgeType | null
   readonly group?: Properties
   /** The configs of the dead letter topic; null if it is not created. */
   readonly topic?: Properties | null
 }
 
 const SOURCE_PARTITION = 3
-const DELIVERY_LIMIT = 2
 const PROPERTIES = {
   'num.partitions': '2',
   'offsets.topic.replication.factor': '1',
@@ -43,7 +44,7 @@ const PROPERTIES = {
   'group.share.min.heartbeat.interval.ms': '200',
   'group.share.heartbeat.interval.ms': '200',
   'group.share.min.record.lock.duration.ms': '1000',
-  'group.share.delivery.count.limit': String(DELIVERY_LIMIT),
+  'group.share.delivery.count.limit': '2',
 }
 const TOPIC_NAME = 'errors.deadletterqueue.topic.name'
 const ENABLED = { 'errors.deadletterqueue.group.enable': 'true' }
@@ -55,8 +56,13 @@ const SCENARIOS: readonly Scenario[] = [
   { name: 'rejected' },
   { name: 'copied', group: COPIED, values: ['a', null, ''], compression: 'gzip' },
   { name: 'released', group: COPIED, verdict: () => 'release' },
-  { name: 'mixed', group: COPIED, verdict: (offset) => VERDICTS[offset]! },
-  { name: 'expired', group: { 'share.record.lock.duration.ms': '1000' }, verdict: () => null },
+  { name: 'mixed', group: COPIED, verdict: ({ offset }) => VERDICTS[offset]! },
+  {
+    name: 'expired',
+    values: ['a'],
+    group: { 'share.record.lock.duration.ms': '1000' },
+    verdict: ({ deliveryCount }) => (deliveryCount === 1 ? 'release' : null),
+  },
   { name: 'many', group: COPIED, topic: SMALL, values: Array(12).fill('x'.repeat(200)) },
   { name: 'large', group: COPIED, topic: SMALL, values: ['a', 'x'.repeat(2000), 'c'] },
   {
@@ -110,28 +116,24 @@ async function produce(client: Client, topic: string, { values, compression }: S
   }
 }
 
-/** Consumes until every record has had its last delivery. */
-async function consume(client: Client, { name, values, verdict = () => 'reject' }: Scenario) {
-  const join = () => {
-    const mode = { 'share.acknowledgement.mode': 'explicit', 'fetch.max.wait.ms': '100' }
-    const consumer = client.shareConsumer({ 'group.id': name, ...mode })
-    consumer.subscribe([name])
-    return consumer
+/** Consumes until there is no lag. A record counts as lag until it is accepted or archived. */
+async function consume(client: Client, admin: Admin, { name, verdict = () => 'reject' }: Scenario) {
+  const lag = async () => {
+    const offsets = await nullOnError(admin.shareGroups.offsets(name), 'GROUP_ID_NOT_FOUND')
+    return offsets?.find(({ partition }) => partition === SOURCE_PARTITION)?.lag
   }
+  const mode = { 'share.acknowledgement.mode': 'explicit', 'fetch.max.wait.ms': '100' }
+  const consumer = client.shareConsumer({ 'group.id': name, ...mode })
+  consumer.subscribe([name])
 
-  let consumer = join()
-  for (let left = values?.length ?? 3; left > 0;) {
-    const records = await consumer.poll(100)
-    for (const record of records) {
-      const type = verdict(record.offset)
-      if (type !== null) consumer.acknowledge(record, type)
-      const isRedelivered = type === null || type === 'release'
-      if (!isRedelivered || record.deliveryCount === DELIVERY_LIMIT) left -= 1
+  while ((await lag()) !== 0) {
+    for (const record of await consumer.poll(500)) {
+      const type = verdict(record)
+      if (type === null) await eventually(async () => expect(await lag()).toBe(0))
+      else consumer.acknowledge(record, type)
     }
-    // A consumer that holds records cannot poll.
-    if (records.some(({ offset }) => verdict(offset) === null)) consumer = join()
   }
-  await consumer.commitSync()
+  await consumer.close()
 }
 
 function textOf({ partition, key, value, headers }: ConsumerRecord): string {
@@ -179,12 +181,7 @@ async function play(client: Client, scenario: Scenario): Promise<[string, unknow
   })
 
   await produce(client, name, scenario)
-  await consume(client, scenario)
-  // A record counts as lag until it is archived.
-  await eventually(async () => {
-    const offsets = await admin.shareGroups.offsets(name)
-    expect(offsets.find(({ partition }) => partition === SOURCE_PARTITION)?.lag).toBe(0)
-  })
+  await consume(client, admin, scenario)
   return [name, await describeQueue(client, admin, queue)]
 }
 

@@ -39,9 +39,12 @@ async function runConsumer(line: string): Promise<ToolOutcome> {
   return { code: code ?? -1, out: stdout, err: stderr }
 }
 
-/** A usage error is followed by the options, which are described in other words. */
+/**
+ * A usage error is followed by the options, which are described in other words. Only Java
+ * prints a stack trace.
+ */
 function withoutUsage({ code, out, err }: ToolOutcome): ToolOutcome {
-  return { code, out, err: err.split('\n')[0]! }
+  return { code, out, err: err.startsWith('org.apache.kafka.') ? '' : err.split('\n')[0]! }
 }
 
 describe.skipIf(runtime === null)("beside Apache Kafka's tools", () => {
@@ -88,11 +91,12 @@ describe.skipIf(runtime === null)("beside Apache Kafka's tools", () => {
   })
 
   it.each([
-    '--bootstrap-server x:1',
+    '{s}',
     '--topic work',
-    '--bootstrap-server x:1 --topic work --reject --release',
-    '--bootstrap-server x:1 --topic work --group a --command-property group.id=b',
-  ])('console-share-consumer rejects %s', async (line) => {
+    '{s} --topic work --reject --release',
+    '{s} --topic work --group a --command-property group.id=b',
+  ])('console-share-consumer rejects %s', async (flags) => {
+    const line = flags.replace('{s}', `--bootstrap-server ${k.bootstrapServers}`)
     const expected = await kafkaTools.run('console-share-consumer', line)
     expect(withoutUsage(await runConsumer(line))).toEqual(withoutUsage(expected))
   })

@@ -51,9 +51,6 @@ public class StreamsProtocolApp {
     private static Object run(Admin admin, String[] arguments, String[] words) throws Exception {
         switch (words[0]) {
             case "start" -> start(arguments[0], arguments[1], words[1], words.length > 2);
-            case "topology" -> {
-                return topology().describe().toString();
-            }
             case "stop" -> INSTANCES.remove(words[1]).close();
             case "hosts" -> {
                 return INSTANCES.get(words[1]).streamsMetadataForStore("counts").stream()

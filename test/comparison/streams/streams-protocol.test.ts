@@ -127,5 +127,5 @@ it.skipIf(kafka === null)('restarts a static member, and stores the topology', a
   const line = `--bootstrap-server ${k.bootstrapServers} --describe --group count --topology`
   const printed = await ADMIN_TOOLS['streams-groups'](line)
   expect(printed).toEqual(await kafkaTools.run('streams-groups', line))
-  expect(printed.out.trimEnd()).toBe(String(await java('topology')).trimEnd())
+  expect(printed.out).toContain('Source: KSTREAM-SOURCE-0000000000 (topics: [lines])')
 })

@@ -56,6 +56,13 @@ describe('a streams group', () => {
     expect(await rowsOf('--describe --group live --members')).toEqual([
       expect.stringMatching(/^live m process-m \S+ ACTIVE: 0:\[0,1\]; 1:\[0,1\];$/),
     ])
+    expect(await rowsOf('--describe --group live --state')).toEqual([
+      expect.stringMatching(/ sticky Stable 1$/),
+    ])
+    expect(await tool('--describe --group live --topology')).toMatchObject({
+      code: 1,
+      out: "\nError: No topology description is stored for streams group 'live'.\n",
+    })
     expect(await rowsOf('--describe --group live')).toEqual([
       'live lines 0 2',
       'live lines 1 0',
