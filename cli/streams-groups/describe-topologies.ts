@@ -1,9 +1,10 @@
-import type { Admin, StoredTopology } from '../../src/client/index.ts'
-import type {
-  TopologyDescription,
-  TopologyDescriptionNode as Node,
-} from '../../src/wire/messages/89-streams-group-describe.ts'
-import { NodeType } from '../../src/wire/topology-description.ts'
+import {
+  TopologyNodeType,
+  type Admin,
+  type StoredTopology,
+  type TopologyDescription,
+  type TopologyDescriptionNode as Node,
+} from '../../src/client/index.ts'
 import { selectedGroupIds } from '../groups/find-groups.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { javaList } from '../java-values.ts'
@@ -58,9 +59,9 @@ function nodeLines(node: Node, nodes: readonly Node[]): readonly string[] {
   const from = `      <-- ${namesText(predecessors.map((each) => each.name))}`
 
   switch (node.nodeType) {
-    case NodeType.SOURCE:
+    case TopologyNodeType.SOURCE:
       return [`    Source: ${name} (topics: ${javaList(sourceTopics.toSorted())})`, to]
-    case NodeType.PROCESSOR:
+    case TopologyNodeType.PROCESSOR:
       return [`    Processor: ${name} (stores: ${javaList(stores.toSorted())})`, to, from]
     default:
       return [`    Sink: ${name} (topic: ${sinkTopic})`, from]

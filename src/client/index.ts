@@ -65,6 +65,11 @@ export {
 
 export { OffsetSpec, type IsolationLevel } from './consumer/offset-lookup.ts'
 export { Producer } from './producer/producer.ts'
+export type {
+  TopologyDescription,
+  TopologyDescriptionNode,
+} from '../wire/messages/89-streams-group-describe.ts'
+export { NodeType as TopologyNodeType } from '../wire/topology-description.ts'
 export type { AcknowledgeType } from './share/share-acknowledgements.ts'
 export { ShareConsumer } from './share/share-consumer.ts'
 export type { ShareRecord } from './share/share-records.ts'

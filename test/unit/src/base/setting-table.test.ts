@@ -9,7 +9,7 @@ import { settingNames, settingReference } from '../../../../tools/setting-refere
 const ROOT = join(import.meta.dirname, '../../../..')
 /** These files define, validate or describe settings without acting on them. */
 const NOT_READERS =
-  /(setting-table|config-keys|config-rules|tiered-storage|dynamic-constraints|topic-config-synonyms|worker-settings|client-config|java-settings)\.ts$/
+  /(setting-table|config-keys|config-description|config-rules|tiered-storage|dynamic-constraints|topic-config-synonyms|worker-settings|client-config|java-settings)\.ts$/
 
 /** The code reads this setting for its one accepted value. */
 const BUILT_IN_PLUGIN = 'group.streams.topology.description.plugin.class'
