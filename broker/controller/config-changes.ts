@@ -236,6 +236,10 @@ function validateBroker(context: ControlContext, name: string): ApiError | null 
   }
   const { brokers, controllers } = context.image
   if (brokers.has(Number(name)) || controllers.has(Number(name))) return null
+
+  // The voters of a static quorum may not have registered.
+  const voters = context.config.list('controller.quorum.voters')
+  if (voters.some((voter) => voter.startsWith(`${Number(name)}@`))) return null
   return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} found.`)
 }
 
