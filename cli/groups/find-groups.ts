@@ -2,17 +2,22 @@ import { TimeoutError } from '../../src/base/errors.ts'
 import type { Admin, GroupListing } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import { ToolError } from '../tool-errors.ts'
-import { withJavaClass, type GroupAction } from './group-action.ts'
+import { withJavaClass, withPlainMessage, type GroupAction } from './group-action.ts'
 import { table } from '../columns.ts'
 import { isOfKind, parseNames, stateName, type GroupKind } from './group-names.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
-/** Wraps errors as kafka-consumer-groups.sh and kafka-share-groups.sh do. */
 export async function findGroups(admin: Admin, kind: GroupKind): Promise<readonly GroupListing[]> {
+  const listing = kind === 'share' ? withPlainMessage(listedGroups(admin)) : listedOrWrapped(admin)
+  return (await listing).filter((group) => isOfKind(group, kind))
+}
+
+/** Wraps errors as kafka-consumer-groups.sh does. */
+async function listedOrWrapped(admin: Admin): Promise<readonly GroupListing[]> {
   try {
-    return (await withJavaClass(listedGroups(admin))).filter((group) => isOfKind(group, kind))
+    return await withJavaClass(listedGroups(admin))
   } catch (error) {
     if (!(error instanceof ToolError) || error.javaClass !== KAFKA_EXCEPTION) throw error
     const why = `${error.javaClass}: ${error.message}`

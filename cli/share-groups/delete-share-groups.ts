@@ -9,6 +9,7 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, withCallName } from '../tool-errors.ts'
 import { findGroups } from '../groups/find-groups.ts'
 
+const NOT_FOUND = 'org.apache.kafka.common.errors.GroupIdNotFoundException'
 const NOT_EMPTY = 'org.apache.kafka.common.errors.GroupNotEmptyException'
 
 /** Rejects groups that are not empty share groups. */
@@ -34,7 +35,7 @@ export async function deleteShareGroups(
 
 function checkDeletable(groupId: string, state: string | null): string | null {
   if (state === null) {
-    return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`
+    return `${NOT_FOUND}: Group '${groupId}' is not a share group.`
   }
   if (state === 'Dead') {
     return `java.lang.IllegalStateException: Share group '${groupId}' group state is DEAD.`

@@ -63,7 +63,7 @@ async function alterOffsets(admin: Admin, { groupId, offsets }: GroupReset): Pro
     if (!(error instanceof KafkaError)) throw error
     const names = offsets.map(keyOf)
     const problem = `Failed altering group offsets for the following partitions: ${javaList(names)}`
-    throw new ToolError(problem, undefined, { cause: error })
+    throw new ToolError(`${error.message} ${problem}`, undefined, { cause: error })
   }
 }
 
