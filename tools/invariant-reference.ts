@@ -9,6 +9,7 @@ const SECTIONS = {
   G: 'Consumer groups',
   S: 'Share groups',
   Q: 'Metadata quorum',
+  V: 'Voter changes',
   C: 'Connect',
   L: 'Liveness',
 }

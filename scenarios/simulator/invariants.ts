@@ -177,6 +177,18 @@ export const INVARIANTS = {
   ],
   'deposed-controller-fenced': ['Q13', 'A deposed controller changes nothing.'],
   'one-broker-epoch': ['Q14', 'Each broker ID has one live broker epoch.'],
+  'majority-election': [
+    'Q15',
+    'A quorum leader is elected by a majority of the voters in its log, identified by directory ID.',
+  ],
+  'safe-voter-changes': [
+    'V1',
+    'A leader adds or removes one voter at a time, after committing the previous change and an entry of its own epoch.',
+  ],
+  'voters-match-log': [
+    'V2',
+    'A node uses the latest voter set in its log, and a leader resigns once its removal is committed.',
+  ],
   'source-records-durable': ['C1', 'Every source record with a stored offset is in Kafka.'],
   'source-offsets-monotonic': [
     'C2',

@@ -51,7 +51,7 @@ const CONFORMANCE = `
 // At a low priority, a seed needs more than the default time limit.
 const CAMPAIGN = `
   ${NPM_RUN} sim -- --seeds 16 --wall-limit 600
-  ${NPM_RUN} sim -- --mutants --wall-limit 600 --only ack-before-hw truncate-to-high-watermark`
+  ${NPM_RUN} sim -- --mutants --wall-limit 600 --only ack-before-hw truncate-to-high-watermark removed-leader-counts-itself`
 // A complete run shows that `npm test` works in a clone without a build.
 const TEST = 'if $CI_IS_COMPLETE; then rm -rf dist; fi; npm test'
 

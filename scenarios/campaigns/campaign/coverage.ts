@@ -57,6 +57,9 @@ export function expectedInvariants(profiles: ReadonlySet<Profile>): readonly Inv
     if (code.startsWith('G')) return has('groups')
     if (code.startsWith('T')) return has('transactions')
     if (code.startsWith('S')) return has('shares')
+    if (code.startsWith('V')) return has('voters')
+    // The voters profile has no consumers.
+    if (name === 'consumers-catch-up') return [...profiles].some((each) => each !== 'voters')
     // For consumer groups, liveness is covered by group-stabilizes instead.
     if (code.startsWith('C') || name === 'groups-and-tasks-run') return has('connect')
     // The quorum profile has too few records to need several producers, readers or segments.

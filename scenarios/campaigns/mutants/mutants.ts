@@ -11,6 +11,7 @@ import { REPLICATION_MUTANTS } from './replication-mutants.ts'
 import { SHARE_MUTANTS } from './share-mutants.ts'
 import { STORAGE_MUTANTS } from './storage-mutants.ts'
 import { TRANSACTION_MUTANTS } from './transaction-mutants.ts'
+import { VOTER_MUTANTS } from './voter-mutants.ts'
 
 /** Every invariant check must detect at least one of these. */
 export const MUTANTS: readonly Mutant[] = [
@@ -22,6 +23,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CLEANER_MUTANTS,
   ...CONTROLLER_MUTANTS,
   ...QUORUM_MUTANTS,
+  ...VOTER_MUTANTS,
   ...GROUP_MUTANTS,
   ...CONNECT_MUTANTS,
   ...TRANSACTION_MUTANTS,

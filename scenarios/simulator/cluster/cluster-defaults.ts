@@ -1,4 +1,10 @@
-import { CLIENT_PORT, CONTROLLER_PORT, rackOf, type PlannedNode } from '../plan/cluster-nodes.ts'
+import {
+  bootstrapControllers,
+  CLIENT_PORT,
+  CONTROLLER_PORT,
+  rackOf,
+  type PlannedNode,
+} from '../plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../plan/consumer-group-settings.ts'
 import { SHARE_GROUP_SETTINGS } from '../plan/share-group-settings.ts'
 import type { NodesPlan } from '../plan/plan.ts'
@@ -51,7 +57,9 @@ export function propertiesOf(
   cluster: NodesPlan,
   nodes: readonly PlannedNode[],
 ): Readonly<Record<string, string>> {
-  const voters = nodes.filter(({ isController }) => isController)
+  const voters = nodes
+    .filter(({ isController }) => isController)
+    .map(({ nodeId, name }) => `${nodeId}@${name}:${CONTROLLER_PORT}`)
   const roles = [...(node.isBroker ? ['broker'] : []), ...(node.isController ? ['controller'] : [])]
   const listeners = [
     ...(node.isBroker ? [`PLAINTEXT://${node.name}:${CLIENT_PORT}`] : []),
@@ -70,9 +78,9 @@ export function propertiesOf(
     ...cluster.properties,
     'process.roles': roles.join(','),
     'node.id': String(node.nodeId),
-    'controller.quorum.voters': voters
-      .map(({ nodeId, name }) => `${nodeId}@${name}:${CONTROLLER_PORT}`)
-      .join(','),
+    ...(cluster.dynamicQuorum === undefined
+      ? { 'controller.quorum.voters': voters.join(',') }
+      : bootstrapControllers(cluster)),
     'controller.listener.names': 'CONTROLLER',
     listeners: listeners.join(','),
   }

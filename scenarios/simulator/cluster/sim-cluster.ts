@@ -12,6 +12,7 @@ import type { SimWorld } from '../../../src/sim/sim-world.ts'
 import { CLIENT_PORT, nodesOf, type PlannedNode } from '../plan/cluster-nodes.ts'
 import type { NodesPlan } from '../plan/plan.ts'
 import { propertiesOf } from './cluster-defaults.ts'
+import { formatInitialVoters } from './dynamic-quorum.ts'
 import { SimAddresses } from './sim-addresses.ts'
 
 declare module '../../../src/ports/events.ts' {
@@ -24,6 +25,7 @@ declare module '../../../src/ports/events.ts' {
 const CLUSTER_ID = 'SimulatedClusterAAAAAA'
 /** A clean shutdown that takes longer is killed, as a service manager would do. */
 const SHUTDOWN_LIMIT_MS = 10_000
+const META_BYTES = 1024
 
 /** The data that a node lost between two incarnations. */
 export interface DataLoss {
@@ -56,6 +58,8 @@ export class SimCluster {
   readonly world: SimWorld
   /** The brokers that the plan has. */
   readonly bootstrap: readonly Address[]
+  /** The directory IDs of a dynamic quorum's initial voters, by node ID. */
+  readonly initialVoters: ReadonlyMap<number, string> | null
   readonly addresses = new SimAddresses(() => this.#findRunningBroker())
   /** Views of the nodes that run, by node id. */
   readonly views = new Map<number, NodeView>()
@@ -80,6 +84,7 @@ export class SimCluster {
     const brokers = this.nodes.filter(({ isBroker }) => isBroker)
     this.bootstrap = brokers.map(({ name }) => ({ host: name, port: CLIENT_PORT }))
     for (const planned of this.nodes) this.#addMember(planned)
+    this.initialVoters = formatInitialVoters(world, plan, CLUSTER_ID)
   }
 
   /** In ID order. */
@@ -157,6 +162,12 @@ export class SimCluster {
       if (disk.tree.file(elsewhere) !== null) return disk.written(elsewhere, position, length)
     }
     return disk.written(path, position, length)
+  }
+
+  /** The ID in the meta.properties of a running node. */
+  directoryId(nodeId: number): string | null {
+    const text = this.machineOf(nodeId).disk.written('meta.properties', 0, META_BYTES).toString()
+    return /^directory\.id=(.+)$/m.exec(text)?.[1] ?? null
   }
 
   isRunning(name: string): boolean {
@@ -268,10 +279,7 @@ export class SimCluster {
 
   #begin(member: Member): void {
     const { planned, machine } = member
-    const advertised = this.addresses.hasMoved(planned.name) && {
-      'advertised.listeners': `PLAINTEXT://${this.addresses.of(planned.name)}`,
-    }
-    const properties = { ...member.properties, ...advertised }
+    const properties = { ...member.properties, ...this.#advertised(planned) }
 
     member.isEnding = false
     member.hasShutDown = false
@@ -306,6 +314,16 @@ export class SimCluster {
     this.viewsByName.set(planned.name, view)
     for (const listener of this.#startListeners) listener(view, planned, { lostDisk, lostTail })
     node.start()
+  }
+
+  /** Returns `advertised.listeners` if the next incarnation needs it. */
+  #advertised({ name, isController }: PlannedNode): Readonly<Record<string, string>> {
+    const listeners = []
+    if (this.addresses.hasMoved(name)) listeners.push(`PLAINTEXT://${this.addresses.of(name)}`)
+    if (isController && this.#plan.dynamicQuorum?.changesEndpoints === true) {
+      listeners.push(`CONTROLLER://${this.addresses.newControllerAlias(name)}`)
+    }
+    return listeners.length === 0 ? {} : { 'advertised.listeners': listeners.join(',') }
   }
 
   /** The node exits on its own after a fatal error such as a disk failure. */

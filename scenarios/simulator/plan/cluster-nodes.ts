@@ -1,3 +1,4 @@
+import type { Address } from '../../../src/ports/network.ts'
 import type { NodesPlan } from './plan.ts'
 
 export interface PlannedNode {
@@ -38,6 +39,17 @@ export function nodesOf(cluster: NodesPlan): readonly PlannedNode[] {
       isController: true,
     })),
   ]
+}
+
+export function controllerEndpoint(host: string): Address & { readonly name: string } {
+  return { name: 'CONTROLLER', host, port: CONTROLLER_PORT }
+}
+
+/** Returns the `controller.quorum.bootstrap.servers` setting, with every controller. */
+export function bootstrapControllers(cluster: NodesPlan): Readonly<Record<string, string>> {
+  const controllers = nodesOf(cluster).filter(({ isController }) => isController)
+  const addresses = controllers.map(({ name }) => `${name}:${CONTROLLER_PORT}`)
+  return { 'controller.quorum.bootstrap.servers': addresses.join(',') }
 }
 
 function numbered<T>(count: number, make: (index: number) => T): readonly T[] {

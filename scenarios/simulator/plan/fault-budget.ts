@@ -40,7 +40,8 @@ const CATCH_UP_MS = 8000
  *
  * Votes and the metadata log are synced before they count, so even a power cut of all voters is
  * safe. A voter with a wiped, stale or lying disk is not, unless the plan ensures that a majority
- * of the others has everything (`isWithinBudget`). Without metadata no other guarantee applies.
+ * of the others has everything (`isWithinBudget`). In a dynamic quorum a wiped disk is always safe,
+ * because it is a different voter. Without metadata no other guarantee applies.
  */
 export function budgetOf(plan: Plan): FaultBudget {
   const isUnclean = allowsUnclean(plan)
@@ -63,7 +64,7 @@ function losesVotes(fault: Fault, plan: Plan): boolean {
   if (!mayHit(fault, plan, 'isController')) return false
   switch (fault.kind) {
     case 'wipe-disk':
-      return fault.params?.isWithinBudget !== true
+      return fault.params?.isWithinBudget !== true && plan.cluster.dynamicQuorum === undefined
     case 'replace-broker':
     case 'stale-disk':
     case 'lose-write':

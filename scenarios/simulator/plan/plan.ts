@@ -2,6 +2,7 @@ import * as v from 'valibot'
 import { faultSchema } from './fault.ts'
 import {
   array,
+  boolean,
   integer,
   ms,
   nonEmptyString,
@@ -14,7 +15,15 @@ import {
 } from '../../../src/base/value-schema.ts'
 import { MAX_PARTITIONS, workloadSchema } from './workload-plan.ts'
 
-export const PROFILES = ['data', 'groups', 'quorum', 'connect', 'transactions', 'shares'] as const
+export const PROFILES = [
+  'data',
+  'groups',
+  'quorum',
+  'connect',
+  'transactions',
+  'shares',
+  'voters',
+] as const
 export type Profile = (typeof PROFILES)[number]
 
 const nodeCount = integer(1, 15)
@@ -43,6 +52,15 @@ const cluster = object({
   brokers: nodeCount,
   /** In a combined cluster, the first `controllers` nodes are also voters. */
   controllers: nodeCount,
+  /** Without it the quorum is static, until a `voter-changer` upgrades it. */
+  dynamicQuorum: v.optional(
+    object({
+      /** The first controllers are formatted as the voters. The others start as observers. */
+      initialVoters: nodeCount,
+      /** A controller advertises a new port at each start. Its earlier ones keep working. */
+      changesEndpoints: boolean,
+    }),
+  ),
   /** Brokers are assigned round-robin to the racks `r1`, `r2` and so on. */
   racks: v.optional(nodeCount),
   /** Server properties for every node, which override the harness's defaults. */

@@ -84,6 +84,8 @@ function checkCluster({ cluster, topics }: Plan): void {
     if (value > limit) fail(`plan.${path}`, `expected at most ${name} (${limit}), found ${value}`)
   }
   if (layout === 'combined') atMost('cluster.controllers', controllers, 'brokers', brokers)
+  const initialVoters = cluster.dynamicQuorum?.initialVoters ?? 0
+  atMost('cluster.dynamicQuorum.initialVoters', initialVoters, 'controllers', controllers)
   atMost('cluster.network.minUs', network.minUs, 'maxUs', network.maxUs)
   atMost('cluster.disk.fsyncMinUs', disk.fsyncMinUs, 'fsyncMaxUs', disk.fsyncMaxUs)
   for (const [index, { replicationFactor }] of topics.entries()) {
@@ -92,6 +94,11 @@ function checkCluster({ cluster, topics }: Plan): void {
 }
 
 function checkClient(client: WorkloadPlan, plan: Plan, names: Names, path: string): void {
+  if (client.kind === 'voter-changer') {
+    const known = nodesOf(plan.cluster).flatMap((node) => (node.isController ? [node.name] : []))
+    for (const name of client.controllers)
+      checkKnown('controller', name, known, `${path}.controllers`)
+  }
   if (!('topic' in client)) return
   checkKnown('topic', client.topic, names.topics, `${path}.topic`)
   if ('partitions' in client) checkPartitions(client.topic, client.partitions, plan, path)

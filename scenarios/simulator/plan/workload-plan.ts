@@ -112,6 +112,17 @@ const shareGroup = object({
 /** Creates, describes and deletes its own topics. */
 const admin = object({ kind: v.literal('admin'), name, everyMs: positiveMs })
 
+/** Adds and removes voters (KIP-853), after upgrading the quorum if it is static. */
+const voterChanger = object({
+  kind: v.literal('voter-changer'),
+  name,
+  /** The names of the controllers, which it sends its requests to and may add. */
+  controllers: v.pipe(array(name), v.nonEmpty(expected('at least one controller'))),
+  everyMs: positiveMs,
+  /** With this many voters, it removes only one whose disk has been replaced. */
+  minVoters: count,
+})
+
 /** A source connector writes numbered lines to `topic`, and a sink connector reads them. */
 const pipeline = { name, topic: name, tasks: count, everyMs: positiveMs }
 
@@ -221,6 +232,7 @@ const CLIENTS = [
   group,
   shareGroup,
   admin,
+  voterChanger,
   connect,
   connectGroup,
   kafkajs,
@@ -242,6 +254,7 @@ export type OffsetResetPlan = Infer<typeof offsetReset>
 export type GroupPlan = Infer<typeof group>
 export type ShareGroupPlan = Infer<typeof shareGroup>
 export type AdminPlan = Infer<typeof admin>
+export type VoterChangerPlan = Infer<typeof voterChanger>
 export type ConnectPlan = Infer<typeof connect>
 export type ConnectGroupPlan = Infer<typeof connectGroup>
 export type ConnectorStep = Infer<typeof connectorStep>

@@ -7,6 +7,7 @@ import { QUORUM_PROBES } from './quorum.ts'
 import { REPLICATION_PROBES } from './replication.ts'
 import { STORAGE_PROBES } from './storage.ts'
 import { TRANSACTION_PROBES } from './transactions.ts'
+import { VOTER_PROBES } from './voters.ts'
 
 /** All probes. A probe without a profile is counted, but not reported if it is never hit. */
 export const PROBES: readonly EventProbe[] = [
@@ -14,6 +15,7 @@ export const PROBES: readonly EventProbe[] = [
   ...PRODUCING_PROBES,
   ...STORAGE_PROBES,
   ...QUORUM_PROBES,
+  ...VOTER_PROBES,
   ...CONTROLLER_PROBES,
   ...GROUP_PROBES,
   ...NETWORK_PROBES,

@@ -5,6 +5,7 @@ export function isWriter({ kind }: WorkloadPlan): boolean {
   switch (kind) {
     case 'producer':
     case 'admin':
+    case 'voter-changer':
     case 'connect':
     case 'connect-group':
     case 'kafkajs':

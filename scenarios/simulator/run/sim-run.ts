@@ -160,6 +160,10 @@ export class SimRun {
       nodes: cluster.views,
       budget: this.#budget,
       readFile: (nodeId, path, position, length) => cluster.written(nodeId, path, position, length),
+      initialVoters: cluster.initialVoters,
+      directoryId: (nodeId) => cluster.directoryId(nodeId),
+      onProbe: (kind) =>
+        this.#probes.onEvent({ atMs: this.#nowMs(), node: 'run', kind, fields: {} }),
       ...(keepsSynced && {
         durableValue: (nodeId: number, key: string) =>
           cluster.machineOf(nodeId).store.durableValues.get(key),
@@ -425,6 +429,7 @@ export class SimRun {
     const isByDesign =
       (isGone && !holdsQuorum && this.#hasDamagedVoter()) ||
       (unrecoverable.length > 0 && !(holdsDurability && holdsQuorum)) ||
+      this.#watch.excusesOutage ||
       (needsRecords === true && !holdsDurability)
     const broken = this.#brokenInvariant()
     if (broken !== null) return broken

@@ -47,6 +47,10 @@ export class StateWatch implements StateReport {
     return this.violations.length > 0
   }
 
+  get excusesOutage(): boolean {
+    return this.#checks.some((check) => check.excusesOutage?.() === true)
+  }
+
   violated(invariant: Invariant, message: string): void {
     if (this.violations.some((known) => known.invariant === invariant)) return
     this.violations.push({ invariant, message, atMs: this.#nowMs() })

@@ -26,6 +26,7 @@ import { ProducerReplayCheck } from './producer-replay.ts'
 import { ProducerSessionsCheck } from './producer-sessions.ts'
 import { QuorumCommitsCheck } from './quorum-commits.ts'
 import { QuorumElectionsCheck } from './quorum-elections.ts'
+import { QuorumVotersCheck } from './quorum-voters.ts'
 import { RebuiltStateCheck } from './rebuilt-state.ts'
 import { ReplicaWatch } from './replica-watch.ts'
 import { ReplicationFencingCheck } from './replication-fencing.ts'
@@ -55,6 +56,7 @@ export function createStateChecks(state: CheckedCluster, report: StateReport): S
     // Precedes the replica watch, so that the model still has the previous high watermark.
     highWatermarks,
     replicas,
+    new QuorumVotersCheck(metadata),
     new QuorumCommitsCheck(metadata, elections),
     new ControllerResponsesCheck(replicas, metadata),
     isr,

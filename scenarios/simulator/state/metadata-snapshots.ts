@@ -10,6 +10,7 @@ import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import { batchAt } from './batch.ts'
 import { dumpOfImage, imageDifference } from './image-dump.ts'
+import { countChanges, readVoters, votersText, type Voters } from './logged-voters.ts'
 import type { MetadataObserver, MetadataWatch } from './metadata-watch.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { StateCheck } from './state-check.ts'
@@ -23,7 +24,8 @@ interface Seen {
 
 /**
  * A metadata log starts at 0 or at the end of one of its snapshots (KIP-630). A snapshot equals a
- * replay of the committed records, and a leader never replaces its log with one.
+ * replay of the committed records and has their last voter set. A leader never replaces its log
+ * with one.
  */
 export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
   readonly #metadata: MetadataWatch
@@ -90,11 +92,21 @@ export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
     const bytes = state.readFile?.(nodeId, path, 0, MAX_SNAPSHOT_BYTES)
     if (bytes === undefined) return null
     const image = new MetadataImage()
+    let voters: Voters = new Map()
     try {
-      visitSnapshot(bytes, { onRecord: (record) => image.apply(record, last.base, id.epoch) })
+      visitSnapshot(bytes, {
+        onRecord: (record) => image.apply(record, last.base, id.epoch),
+        onControl: (record) => (voters = readVoters(record)?.voters ?? voters),
+      })
     } catch (error) {
       if (!(error instanceof CorruptionError) && !(error instanceof WireError)) throw error
       return error.message
+    }
+
+    const logged = this.#metadata.votersAt(last)
+    const expected: Voters = logged.offset < 0 ? new Map() : logged.voters
+    if (countChanges(voters, expected) > 0) {
+      return `it has the voters ${votersText(voters)}, but the log has ${votersText(expected)}`
     }
     return imageDifference(dumpOfImage(image), this.#dumpAt(id))
   }

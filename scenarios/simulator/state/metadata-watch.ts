@@ -9,13 +9,14 @@ import { METADATA_TOPIC } from '../../../src/base/topic-name.ts'
 import { batchSizeBytes, hasBatch, indexAt, type Batch } from './batch.ts'
 import type { PartitionModel } from './partition-model.ts'
 import { LogModel, type LogProblem } from './log-model.ts'
+import { readVoters, type LoggedVoters } from './logged-voters.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { CheckedCluster, StateCheck, StateReport } from './state-check.ts'
 
 /** A node's quorum state after its last event. */
 export interface QuorumModel {
   readonly nodeId: number
-  readonly isVoter: boolean
+  readonly directoryId: string | null
   readonly log: LogModel
   highWatermark: number
 }
@@ -23,6 +24,8 @@ export interface QuorumModel {
 export interface MetadataObserver {
   /** New batches of a node, `quorum.log.batches` from this index on. */
   onMetadataAppended?(quorum: QuorumModel, node: NodeView, fromIndex: number): void
+  /** The leader of `epoch` wrote a voter set. */
+  onVotersAppended?(previous: LoggedVoters, next: LoggedVoters, epoch: number): void
   /** Called before the model's batches are removed. */
   onMetadataTruncating?(quorum: QuorumModel, to: number): void
   /** A node's high watermark moved. The batches below it are already in `committed`. */
@@ -50,6 +53,12 @@ export class MetadataWatch implements StateCheck {
   readonly image = new MetadataImage()
   readonly committed: Batch[] = []
   readonly nodes = new Map<number, QuorumModel>()
+  /** The last model of each disk by its directory ID, including the disks that were replaced. */
+  readonly disks = new Map<string | null, QuorumModel>()
+  readonly #staticVoters = new Map<number, null>()
+  readonly #initialVoters: LoggedVoters
+  /** The latest voter set up to each batch. */
+  readonly #voters = new Map<Batch | null, LoggedVoters>()
   readonly #known = new Map<number, Batch>()
   readonly #bytes = new Map<Batch, Buffer>()
   readonly #states = new Map<string, PartitionState>()
@@ -59,6 +68,7 @@ export class MetadataWatch implements StateCheck {
   constructor(state: CheckedCluster, report: StateReport) {
     this.state = state
     this.report = report
+    this.#initialVoters = { offset: -1, voters: state.initialVoters ?? this.#staticVoters }
   }
 
   observe(observer: MetadataObserver): void {
@@ -92,8 +102,26 @@ export class MetadataWatch implements StateCheck {
     return state !== null && state.topicId === model.topicId ? state : null
   }
 
+  /** The voters of a log that ends with this batch, or of an empty log. */
+  votersAt(batch: Batch | null): LoggedVoters {
+    return this.#voters.get(batch) ?? this.#initialVoters
+  }
+
+  /** Reads the batches that a node has appended, which may be in the middle of its step. */
+  readLog(node: NodeView): void {
+    const quorum = this.nodes.get(node.nodeId)
+    if (quorum === undefined) return
+
+    const { log } = quorum
+    if (!log.isRooted) this.#rootOnSnapshot(log, node)
+    if (log.log.logEndOffset !== log.endOffset) this.#readNew(quorum, node)
+  }
+
   onStart(node: NodeView): void {
-    this.nodes.set(node.nodeId, this.#modelOf(node))
+    const quorum = this.#modelOf(node)
+    this.nodes.set(node.nodeId, quorum)
+    this.disks.set(quorum.directoryId, quorum)
+    if (node.quorum.isVoter) this.#staticVoters.set(node.nodeId, null)
     this.afterNode(node)
   }
 
@@ -103,10 +131,8 @@ export class MetadataWatch implements StateCheck {
       this.onStart(node)
       return
     }
-    const { log } = quorum
+    this.readLog(node)
     const { highWatermark } = node.quorum
-    if (!log.isRooted) this.#rootOnSnapshot(log, node)
-    if (log.log.logEndOffset !== log.endOffset) this.#readNew(quorum, node)
     if (highWatermark === quorum.highWatermark) return
     const before = quorum.highWatermark
     quorum.highWatermark = highWatermark
@@ -130,7 +156,7 @@ export class MetadataWatch implements StateCheck {
 
   #modelOf(node: NodeView): QuorumModel {
     const { nodeId, quorum } = node
-    const log = new LogModel({
+    const log: LogModel = new LogModel({
       nodeId,
       name: 'the metadata log',
       log: quorum.log,
@@ -146,9 +172,22 @@ export class MetadataWatch implements StateCheck {
         if (!isNew) return this.report.evaluated('metadata-log-matching')
         const end = position + batchSizeBytes(bytes, position)
         this.#bytes.set(batch, Buffer.from(bytes.subarray(position, end)))
+        this.#readVoters(batch, log.batches.at(-2) ?? null, bytes.subarray(position, end))
       },
     })
-    return { nodeId, isVoter: quorum.isVoter, log, highWatermark: 0 }
+    return { nodeId, directoryId: this.state.directoryId?.(nodeId) ?? null, log, highWatermark: 0 }
+  }
+
+  #readVoters(batch: Batch, previousBatch: Batch | null, bytes: Buffer): void {
+    let latest = this.votersAt(previousBatch)
+    for (const record of batch.isControl ? readRecords(bytes, 0) : []) {
+      const next = readVoters(record)
+      if (next === null) continue
+
+      for (const observer of this.#observers) observer.onVotersAppended?.(latest, next, batch.epoch)
+      latest = next
+    }
+    this.#voters.set(batch, latest)
   }
 
   /** A snapshot represents the committed batches before its end offset. */

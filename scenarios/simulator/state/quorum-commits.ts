@@ -1,6 +1,7 @@
 import type { NodeView } from '../../../broker/index.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import { hasBatch, indexAt, batchAt } from './batch.ts'
+import { votersText, type Voters } from './logged-voters.ts'
 import type { MetadataObserver, MetadataWatch, QuorumModel } from './metadata-watch.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { QuorumElectionsCheck } from './quorum-elections.ts'
@@ -9,7 +10,8 @@ import type { StateCheck } from './state-check.ts'
 /**
  * Checks the Raft commit rules of the metadata log:
  * - A new leader has every committed entry, as does every node below its high watermark.
- * - A commit is durable on a majority of voters and ends with an entry of the leader's epoch.
+ * - A commit is durable on a majority of the voters in the leader's log, and ends with an entry of
+ *   the leader's epoch.
  * - The high watermark never decreases within an incarnation or on the newest leader.
  * - Committed entries are never truncated and stay on a majority, unless faults destroyed them.
  * - The entries of an epoch are first written by its leader.
@@ -22,6 +24,8 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
   readonly #durable = new Map<number, number>()
   /** A voter came back without committed entries that had been on its disk. */
   #hasVoterLost = false
+  /** The voters whose majority committed the last entry. They may be an uncommitted set. */
+  #committers: Voters | null = null
 
   constructor(metadata: MetadataWatch, elections: QuorumElectionsCheck) {
     this.#metadata = metadata
@@ -121,11 +125,11 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
   atBarrier(): void {
     const last = this.#metadata.committed.at(-1)
     if (last === undefined || !this.#metadata.isWithinBudget) return
-    const voters = [...this.#metadata.nodes.values()].filter(({ isVoter }) => isVoter)
-    const holders = voters.filter(({ log }) => hasBatch(log.batches, last)).length
+    const voters = this.#committers ?? this.#metadata.votersAt(last).voters
+    const holders = this.#disksOf(voters).filter(({ log }) => hasBatch(log.batches, last)).length
     this.#metadata.report.evaluated('safe-metadata-truncation')
-    if (holders * 2 > voters.length) return
-    const message = `the committed entry ${last.base} is on ${holders} of ${voters.length} voters`
+    if (holders * 2 > voters.size) return
+    const message = `the committed entry ${last.base} is on ${holders} of ${voters.size} voters`
     this.#metadata.report.violated('safe-metadata-truncation', message)
   }
 
@@ -180,12 +184,19 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     if (entryEpoch !== epoch) {
       report.violated('majority-commit', `${where} by an entry of epoch ${entryEpoch}`)
     }
-    const voters = [...this.#metadata.nodes.values()].filter(({ isVoter }) => isVoter)
-    const holders = voters.filter((voter) => this.#endOf(voter) >= highWatermark).length
-    if (holders * 2 <= voters.length) {
+
+    this.#metadata.readLog(node)
+    const { voters } = this.#metadata.votersAt(
+      this.#metadata.nodes.get(node.nodeId)?.log.last ?? null,
+    )
+    if (highWatermark > committedEnd) this.#committers = voters
+    const holders = this.#disksOf(voters).filter(
+      (disk) => this.#endOf(disk) >= highWatermark,
+    ).length
+    if (holders * 2 <= voters.size) {
       report.violated(
         'majority-commit',
-        `${where}, which ${holders} of ${voters.length} voters have on disk`,
+        `${where}, which ${holders} of the voters ${votersText(voters)} have on disk`,
       )
     }
     const newest = Math.max(...this.#elections.leaders.keys())
@@ -197,10 +208,20 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     }
   }
 
-  /** A voter's durable end offset, or its last log end if it is down. */
-  #endOf({ nodeId, log }: QuorumModel): number {
+  /** A disk that has been replaced still counts for the entries that it had acknowledged. */
+  #disksOf(voters: Voters): readonly QuorumModel[] {
+    const { nodes, disks } = this.#metadata
+    return [...voters].flatMap(
+      ([nodeId, directoryId]) =>
+        (directoryId === null ? nodes.get(nodeId) : disks.get(directoryId)) ?? [],
+    )
+  }
+
+  /** A voter's durable end offset, or its last log end if it is down or was replaced. */
+  #endOf(disk: QuorumModel): number {
+    const { nodeId, log } = disk
     const quorum = this.#metadata.state.nodes.get(nodeId)?.quorum
-    if (quorum === undefined) return log.endOffset
+    if (quorum === undefined || disk !== this.#metadata.nodes.get(nodeId)) return log.endOffset
     const durable = Math.max(quorum.durableEndOffset, this.#durable.get(nodeId) ?? 0)
     return Math.min(quorum.logEndOffset, durable)
   }

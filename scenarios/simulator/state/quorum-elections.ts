@@ -13,6 +13,8 @@ class Voter {
   readonly counted = new Map<number, number>()
   epoch = 0
   votedFor = -1
+  /** The node has lost an earlier disk, whose votes may still arrive at a candidate. */
+  isReplacement = false
 }
 
 /**
@@ -45,10 +47,11 @@ export class QuorumElectionsCheck implements StateCheck {
   }
 
   onStart(node: NodeView, loss: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
+    if (loss.lostDisk) this.#voters.delete(node.nodeId)
     const voter = this.#voterOf(node.nodeId)
-    if (loss.lostDisk) this.#voters.set(node.nodeId, new Voter())
+    if (loss.lostDisk) voter.isReplacement = true
     else if (loss.lostTail) this.#forgetUncounted(voter)
-    this.#checkStored(node, this.#voterOf(node.nodeId))
+    this.#checkStored(node, voter)
   }
 
   afterNode(node: NodeView): void {
@@ -72,8 +75,11 @@ export class QuorumElectionsCheck implements StateCheck {
   }
 
   #onCounted(voterId: number, epoch: number, candidate: number): void {
+    const voter = this.#voterOf(voterId)
+    if (voter.isReplacement && !voter.votes.has(epoch)) return
+
     this.#onVote(voterId, epoch, candidate)
-    this.#voterOf(voterId).counted.set(epoch, candidate)
+    voter.counted.set(epoch, candidate)
     // Inspects the disk directly, because a power cut at exactly this moment is too rare.
     if (this.#state.durableValue === undefined) return
     const { leaderEpoch, votedId } = fromStored(this.#state.durableValue(voterId, QUORUM_STATE_KEY))

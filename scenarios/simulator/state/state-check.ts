@@ -16,6 +16,12 @@ export interface CheckedCluster {
   readonly readFile?: (nodeId: number, path: string, position: number, length: number) => Buffer
   /** The synced value of a key in a node's store. Absent if faults can lose synced data. */
   readonly durableValue?: (nodeId: number, key: string) => unknown
+  /** The directory IDs that a dynamic quorum was formatted with, by node ID. */
+  readonly initialVoters?: ReadonlyMap<number, string> | null
+  /** The ID of a running node's metadata directory. */
+  readonly directoryId?: (nodeId: number) => string | null
+  /** Counts a situation that only a check can recognize, for the probes of this kind. */
+  readonly onProbe?: (kind: string) => void
 }
 
 export interface StateReport {
@@ -43,4 +49,6 @@ export interface StateCheck {
   atBarrier?(): void
   /** The cluster has healed and is idle. */
   atEnd?(): void
+  /** Whether the faults have destroyed so much that the cluster cannot recover. */
+  excusesOutage?(): boolean
 }

@@ -83,7 +83,7 @@ function propertiesOf(
     ...values,
     ...cleanerOf(sampler.fork('cleaner')),
     ...logDirsOf(sampler),
-    ...snapshotsOf(sampler.fork('snapshots')),
+    ...snapshotsOf(sampler.fork('snapshots'), SNAPSHOTS_PERMILLE),
     ...slicesOf(sampler.fork('slices')),
   }
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, String(value)]))
@@ -107,8 +107,8 @@ function cleanerOf(sampler: Sampler): Readonly<Record<string, number>> {
 }
 
 /** With Kafka's default of 20 MiB between snapshots, no run would take one. */
-function snapshotsOf(sampler: Sampler): Readonly<Record<string, number>> {
-  if (!sampler.chance('frequent', SNAPSHOTS_PERMILLE)) return {}
+export function snapshotsOf(sampler: Sampler, permille: number): Readonly<Record<string, number>> {
+  if (!sampler.chance('frequent', permille)) return {}
   return {
     [BYTES_BETWEEN_SNAPSHOTS]: sampler.pick('between', [100, 400, 1500]),
     'metadata.max.retention.bytes': sampler.pick('retention', [1, 1, 10_000]),
@@ -127,7 +127,7 @@ function logDirsOf(sampler: Sampler): Readonly<Record<string, string>> {
   return hasSeveral ? { 'log.dirs': sampler.pick('log.dirs', ['/1,/2', '/1,/2,/3']) } : {}
 }
 
-function networkOf(sampler: Sampler): NetworkPlan {
+export function networkOf(sampler: Sampler): NetworkPlan {
   const minUs = sampler.pick('least', [20, 50, 200, 1000])
   return {
     minUs,
@@ -138,7 +138,7 @@ function networkOf(sampler: Sampler): NetworkPlan {
   }
 }
 
-function diskOf(sampler: Sampler): DiskPlan {
+export function diskOf(sampler: Sampler): DiskPlan {
   const fsyncMinUs = sampler.pick('least', [50, 200, 1000])
   return {
     fsyncMinUs,

@@ -18,6 +18,7 @@ import { withRestartsOnly } from './member-restarts.ts'
 import { SIZE_RULES } from './swarm-size.ts'
 import { withoutLateRequests } from './late-requests.ts'
 import { topicsOfSeed } from './topics-of-seed.ts'
+import { voterChangesOfSeed } from './voter-changes-of-seed.ts'
 import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
 
 const OVER_BUDGET_PERMILLE = 150
@@ -38,6 +39,8 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const isIsolationSeed =
     seed % TASK_ISOLATION_EVERY === 0 && ['all', 'connect'].includes(swarm.profile)
   const profile = isIsolationSeed ? 'connect' : profileOf(swarm.profile, sampler)
+  if (profile === 'voters') return voterChangesOfSeed(seed, sampler)
+
   const isOverBudget = sampler.chance('over budget', OVER_BUDGET_PERMILLE)
   const sampled = clusterOfSeed(sampler.fork('cluster'), profile, rule)
   const enabled = enabledKinds(sampler.fork('kinds'), rule, sampled)

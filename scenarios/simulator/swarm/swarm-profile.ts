@@ -9,6 +9,7 @@ export const SWARM_PROFILES = [
   'connect',
   'transactions',
   'shares',
+  'voters',
   'all',
 ] as const
 export type SwarmProfile = Profile | 'all'

@@ -47,11 +47,13 @@ const BATCH_RECORDS: Weights = [
 const RECORD_OVERHEAD_BYTES = 64
 const BATCH_OVERHEAD_BYTES = 128
 
+/** The `voters` profile has a generator of its own. */
+type ClientProfile = Exclude<Profile, 'voters'>
 type Weights = readonly (readonly [number, number])[]
 
 export function workloadOfSeed(
   sampler: Sampler,
-  profile: Profile,
+  profile: ClientProfile,
   topics: readonly TopicPlan[],
   rule: SizeRule,
 ): readonly WorkloadPlan[] {
@@ -143,7 +145,7 @@ interface Counts {
 
 const NO_CLIENTS: Counts = { producers: 0, readers: 0, groups: 0, watchers: 0, admins: 0 }
 
-function countsOf(sampler: Sampler, profile: Profile, { maxProducers }: SizeRule): Counts {
+function countsOf(sampler: Sampler, profile: ClientProfile, { maxProducers }: SizeRule): Counts {
   const some = (label: string, permille: number): number =>
     sampler.chance(label, permille) ? 1 : 0
   switch (profile) {

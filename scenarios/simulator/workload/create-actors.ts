@@ -14,6 +14,7 @@ import { createProducerActor } from './producer/producer-actor.ts'
 import { ReaderIncarnation } from './consumer/reader-actor.ts'
 import { createShareGroupActors } from './group/share-group-actor.ts'
 import { createTransactionalActor } from './transactions/transactional-actor.ts'
+import { VoterChangerIncarnation } from './voter-changer.ts'
 import { createActor, type WorkloadContext } from './workload-actor.ts'
 
 export interface CreateActorsContext extends WorkloadContext {
@@ -48,6 +49,8 @@ export function createActors(plan: WorkloadPlan, context: CreateActorsContext): 
       return [createOffsetResetActor(plan, context)]
     case 'admin':
       return [createActor(plan, context, AdminIncarnation)]
+    case 'voter-changer':
+      return [createActor(plan, context, VoterChangerIncarnation)]
     case 'connect':
       return [createConnectActor(plan, context)]
     case 'connect-group':

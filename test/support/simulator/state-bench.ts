@@ -155,6 +155,12 @@ export class BenchNode implements NodeView {
   }
 }
 
+interface BenchOptions {
+  readonly readsFiles?: boolean
+  readonly nodes?: number
+  readonly cluster?: Pick<CheckedCluster, 'initialVoters' | 'directoryId'>
+}
+
 /** Runs all state checks against nodes that the test drives step by step. */
 export class StateBench implements StateReport {
   readonly world = new SimWorld({ seed: 5 })
@@ -168,12 +174,13 @@ export class StateBench implements StateReport {
   /** Suppresses events while a node is being constructed. */
   #isQuiet = false
 
-  constructor(options: { readonly readsFiles?: boolean; readonly nodes?: number } = {}) {
-    const { readsFiles = true } = options
+  constructor(options: BenchOptions = {}) {
+    const { readsFiles = true, cluster } = options
     const state: CheckedCluster = {
       nowMs: () => this.world.scheduler.nowMs,
       nodes: this.nodes,
       budget: this.budget,
+      ...cluster,
       ...(readsFiles ? { readFile: this.#readFile } : {}),
     }
     this.checks = createStateChecks(state, this)

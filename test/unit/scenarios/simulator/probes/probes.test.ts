@@ -15,6 +15,7 @@ const EMITTERS = [
   'src/client',
   'src/sim',
   'scenarios/simulator/cluster',
+  'scenarios/simulator/state',
   'scenarios/simulator/workload',
 ]
 /** These kinds are built at run time, as `controller.broker-${phase}`. */

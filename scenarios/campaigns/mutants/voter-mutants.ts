@@ -1,0 +1,112 @@
+import { mutantsOf, type Mutant } from './mutant.ts'
+
+const QUORUM = 'broker/controller/quorum'
+
+/** Bugs in the voter changes of a dynamic quorum (KIP-853). */
+export const VOTER_MUTANTS: readonly Mutant[] = mutantsOf('voters', [
+  {
+    name: 'two-uncommitted-voter-changes',
+    says: 'the leader changes the voters before the previous change is committed',
+    invariants: ['safe-voter-changes'],
+    file: `${QUORUM}/voter-changes.ts`,
+    find: 'if (membership.votersOffset < highWatermark) return null',
+    replace: 'if (highWatermark >= 0) return null',
+  },
+  {
+    name: 'voter-change-before-first-commit',
+    says: 'a new leader changes the voters before it has committed in its epoch (the bug in Ongaro’s thesis, found in 2015)',
+    invariants: ['safe-voter-changes'],
+    file: `${QUORUM}/voter-changes.ts`,
+    find: "const highWatermark = state.role.kind === 'leader' ? state.role.highWatermark : -1",
+    replace: 'const highWatermark = this.#context.log.highWatermark',
+  },
+  {
+    name: 'disk-replaced-in-one-change',
+    says: 'adding a voter replaces the voter with the same node ID and another directory ID',
+    invariants: ['safe-voter-changes'],
+    file: `${QUORUM}/voter-changes.ts`,
+    find: '(membership.voters.has(key.id) ? duplicateVoter',
+    replace: '(membership.voters.isVoter(key) ? duplicateVoter',
+  },
+  {
+    name: 'truncation-keeps-voters',
+    says: 'a node keeps using a voter set that it has truncated from its log',
+    invariants: ['voters-match-log'],
+    file: `${QUORUM}/raft-log.ts`,
+    find: '    this.voterHistory.truncateTo(to)\n',
+    replace: '',
+  },
+  {
+    name: 'voters-apply-when-committed',
+    says: 'a voter set applies only once it is committed',
+    invariants: ['voters-match-log'],
+    file: `${QUORUM}/membership.ts`,
+    find: 'return this.#log.voterHistory.latest?.voters ??',
+    replace:
+      'return (this.#log.voterHistory.before(this.#log.committedEnd) ?? this.#log.voterHistory.latest)?.voters ??',
+  },
+  {
+    name: 'wiped-disk-acknowledges',
+    says: 'the leader counts the fetches of a replaced disk as those of the former voter',
+    invariants: ['majority-commit'],
+    file: `${QUORUM}/leader.ts`,
+    find: 'return this.#voters.isVoter(key) ? this.#others.get(key.id) : undefined',
+    replace: 'return this.#others.get(key.id)',
+  },
+  {
+    name: 'wiped-disk-votes',
+    says: 'a replaced disk grants a vote that was requested from the former voter',
+    invariants: ['majority-election'],
+    file: `${QUORUM}/elections.ts`,
+    find: 'return expected === null || expected === directoryId',
+    replace: 'return true',
+  },
+  {
+    name: 'removed-leader-counts-itself',
+    says: 'a leader that has removed itself still counts its own log towards a majority',
+    invariants: ['majority-commit'],
+    file: `${QUORUM}/leader.ts`,
+    find: 'if (this.#isVoter) ends.push(this.#durableEnd)',
+    replace: 'ends.push(this.#durableEnd)',
+  },
+  {
+    name: 'removed-leader-stays',
+    says: 'a leader does not resign when its removal is committed',
+    invariants: ['voters-match-log'],
+    file: `${QUORUM}/raft.ts`,
+    find: 'if (!membership.canLead) {',
+    replace: 'if (membership.voters.size === 0) {',
+  },
+  {
+    name: 'removed-voter-stops-campaigning',
+    says: 'a voter starts no election once its log has its removal, even if that is uncommitted',
+    invariants: ['cluster-recovers'],
+    file: `${QUORUM}/membership.ts`,
+    find: 'return previous?.voters.isVoter(this.self) ?? false',
+    replace: 'return false',
+  },
+  {
+    name: 'observer-acknowledges-before-fsync',
+    says: 'a controller that is an observer fetches before its fsync, and that fetch counts once it is a voter',
+    invariants: ['majority-commit'],
+    file: `${QUORUM}/fetcher.ts`,
+    find: 'if (membership.isController && log.durableEnd',
+    replace: 'if (membership.isVoter && log.durableEnd',
+  },
+  {
+    name: 'snapshot-without-voters',
+    says: 'a metadata snapshot omits the voters',
+    invariants: ['snapshot-matches-log'],
+    file: `${QUORUM}/take-snapshot.ts`,
+    find: 'entry === null ? [] : dynamicQuorumRecords(entry.voters)',
+    replace: '[]',
+  },
+  {
+    name: 'snapshot-with-later-voters',
+    says: 'a metadata snapshot has the latest voters instead of those at its offset',
+    invariants: ['snapshot-matches-log'],
+    file: `${QUORUM}/take-snapshot.ts`,
+    find: 'log.voterHistory.before(id.endOffset)',
+    replace: 'log.voterHistory.latest',
+  },
+])
