@@ -44,8 +44,8 @@ async function untilListed(id: number, list: 'voters' | 'observers') {
   const { highWatermark } = await cluster.admin.quorum.describe()
   await cluster.until(`node ${id} to be among the ${list}`, async () => {
     const quorum = await cluster.admin.quorum.describe()
-    const directories = [cluster.directoryIdOf(id), ZERO_UUID]
-    const own = quorum[list].find((it) => it.id === id && directories.includes(it.directoryId))
+    const directories = new Set([cluster.directoryIdOf(id), ZERO_UUID])
+    const own = quorum[list].find((it) => it.id === id && directories.has(it.directoryId))
     return (own !== undefined && own.logEndOffset >= highWatermark) || JSON.stringify(quorum)
   })
 }
