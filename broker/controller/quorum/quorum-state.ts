@@ -258,7 +258,7 @@ export class QuorumState {
     const { leaderEpoch: epoch, leaderId } = this.#stored
     const votedKey = votedKeyOf(this.#stored)
     const isSelfVote = votedKey?.id === this.#self.id
-    const deadlineMs = this.electionDeadlineMs()
+    const deadlineMs = membership.isController ? this.electionDeadlineMs() : Infinity
     if (lastLogEpoch > epoch) return new Unattached(lastLogEpoch, null, deadlineMs)
     if (isVoter && voters.size === 1) return new Unattached(epoch, votedKey, clock.monoMs())
     const hasLed = leaderId === this.#self.id || (isSelfVote && lastLogEpoch === epoch)
