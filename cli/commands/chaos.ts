@@ -77,7 +77,9 @@ export function chaosCommand(): Command {
 
 function help(): string {
   const kinds = FAULT_CLASSES.flatMap((name) => [
-    name === 'maintenance' ? `  ${name} (only if --faults names it or its kinds)` : `  ${name}`,
+    name === 'maintenance'
+      ? `  ${name} (only if --faults names it or its kinds; replace-controller must be named)`
+      : `  ${name}`,
     ...Object.entries(FAULT_KINDS)
       .filter(([, kind]) => kind.class === name)
       .filter(([kind]) => name === 'maintenance' || APPLICATION_KINDS.includes(kind))

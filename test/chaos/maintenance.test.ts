@@ -3,9 +3,11 @@ import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { MAINTENANCE_KINDS } from '../../scenarios/chaos/faults/fault-kinds.ts'
 import { connectorFaults, connectorScenario, runScenario } from '../../scenarios/chaos/index.ts'
+import type { MaintenanceKind } from '../../scenarios/chaos/index.ts'
 import { rehearse, relay } from '../support/maintenance-relay.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
+const EVERY_KIND: MaintenanceKind[] = ['maintenance', 'replace-controller']
 const NEEDS_SECURITY = ['rotate-certificates', 'rotate-password']
 const WITHOUT_SECURITY = MAINTENANCE_KINDS.filter((kind) => !NEEDS_SECURITY.includes(kind)).sort()
 const SECURE_RELAY = `import { readFileSync } from 'node:fs'
@@ -38,7 +40,7 @@ function secured(env = {}) {
 }
 
 it('a correct relay survives every operation', async () => {
-  const run = await rehearse(['maintenance'], { app: relay({ 'client.rack': 'rack-1' }) })
+  const run = await rehearse(EVERY_KIND, { app: relay({ 'client.rack': 'rack-1' }) })
 
   expect(run).toMatchObject({ verdict: 'pass', error: null })
   expect(firedIn(run)).toEqual(WITHOUT_SECURITY)
@@ -76,7 +78,7 @@ it('a pipeline of connectors survives every operation', async () => {
       { name: 'copy', 'connector.class': 'FileStreamSink', topics: 'lines' },
     ],
     cluster: { connect: { properties: { 'key.converter': STRING, 'value.converter': STRING } } },
-    faults: connectorFaults({ kinds: ['maintenance'] }),
+    faults: connectorFaults({ kinds: EVERY_KIND }),
   })
   const [run] = (await runScenario(scenario, { shrink: 0 })).runs
 

@@ -33,6 +33,11 @@ export type FaultKind = Exclude<keyof typeof KINDS, MaintenanceKind>
 /** A schedule has these kinds only if the user names them. */
 export const MAINTENANCE_KINDS: readonly string[] = listKinds((it) => it.class === 'maintenance')
 
+/** What the name `maintenance` selects. A saved seed keeps its faults, so this list cannot grow. */
+export const MAINTENANCE_SCHEDULE: readonly string[] = MAINTENANCE_KINDS.filter(
+  (kind) => kind !== 'replace-controller',
+)
+
 /** The kinds of fault that `productionFaults` has. */
 export const APPLICATION_KINDS: readonly string[] = listKinds((it) => it.schedules.includes(3))
 

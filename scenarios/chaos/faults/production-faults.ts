@@ -8,6 +8,7 @@ import {
   APPLICATION_KINDS,
   DECLARATIONS,
   MAINTENANCE_KINDS,
+  MAINTENANCE_SCHEDULE,
   NEWER_KINDS,
   type FaultKind,
   type MaintenanceKind,
@@ -101,7 +102,7 @@ function createSchedule(options: ProductionFaultOptions, hasChecks: boolean): Fa
 
 /** Like `kindsNamed`, for a schedule that can also rehearse maintenance. */
 export function resolveKinds(name: string, own: readonly string[]): readonly string[] {
-  if (name === 'maintenance') return MAINTENANCE_KINDS
+  if (name === 'maintenance') return MAINTENANCE_SCHEDULE
   return kindsNamed(name, [...own, 'maintenance', ...MAINTENANCE_KINDS])
 }
 

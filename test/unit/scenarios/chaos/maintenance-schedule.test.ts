@@ -5,6 +5,8 @@ import { listOmittedMaintenance } from '../../../../scenarios/chaos/faults/produ
 import { connectorFaults, productionFaults } from '../../../../scenarios/chaos/index.ts'
 import type { MaintenanceKind, Scenario } from '../../../../scenarios/chaos/index.ts'
 
+const EVERY_KIND: MaintenanceKind[] = ['maintenance', 'replace-controller']
+
 function scheduleOf(kinds?: MaintenanceKind[], skip?: MaintenanceKind[]) {
   const faults = productionFaults({ schedule: 3, kinds, skip })
   const scenario: Scenario = { app: ['relay'], input: 'orders', faults, expect: [] }
@@ -17,7 +19,7 @@ function scheduleOf(kinds?: MaintenanceKind[], skip?: MaintenanceKind[]) {
 }
 
 it('rehearses every variant of every maintenance fault, for a service and for connectors', () => {
-  const { all, omitted, scenario } = scheduleOf(['maintenance'])
+  const { all, omitted, scenario } = scheduleOf(EVERY_KIND)
   const variants = FAULT_KINDS.filter(isMaintenance).flatMap((kind) =>
     (FAULTS[kind].variants ?? [undefined]).map((params) => [kind, params]),
   )
@@ -26,14 +28,16 @@ it('rehearses every variant of every maintenance fault, for a service and for co
     variants,
   )
   expect(omitted).toEqual([])
-  expect(connectorFaults({ kinds: ['maintenance'] })(1, scenario)).toEqual(all)
+  expect(connectorFaults({ kinds: EVERY_KIND })(1, scenario)).toEqual(all)
 })
 
 it('selects and skips maintenance faults by name, and lists the others as not tested', () => {
   const { all, omitted } = scheduleOf(['maintenance'], ['new-address', 'add-broker'])
 
   expect(all.map(({ fault }) => fault)).not.toContain('new-address')
-  expect(omitted).toEqual(['add-broker, new-address, because that was not selected'])
+  expect(omitted).toEqual([
+    'add-broker, new-address, replace-controller, because that was not selected',
+  ])
   expect(scheduleOf(['recreate-topic']).all).toMatchObject([{ fault: 'recreate-topic' }])
 })
 
