@@ -2,6 +2,7 @@
 // Behaviour: finalizes feature levels that every node supports. Since 4.0, either all updates in
 //   a request apply or none does (KIP-584, KIP-778).
 // Added: v1 upgrade type and validate-only; v2 removes the per-feature results.
+// Not done: nothing.
 import { updateFeaturesApi } from '../../src/wire/messages/57-update-features.ts'
 import { atController, onCluster } from './authorization/rules.ts'
 import type { HandlerOf } from './request-context.ts'

@@ -51,9 +51,11 @@ it('has no other code in cli/ that can write a file', () => {
       readFileSync(join(ROOT, file), 'utf8'),
     ),
   )
-  // A reader, the log of a detached cluster, and the atomic form of a checked --ready-file.
+  // A reader, a server's entry for server-stop, the log of a detached cluster, and the atomic form
+  // of a checked --ready-file.
   expect(writers.toSorted()).toEqual([
     'cli/dump-log/log-file.ts',
+    'cli/server/running-servers.ts',
     'cli/start/detach.ts',
     'cli/start/ready-file.ts',
   ])
