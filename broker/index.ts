@@ -104,7 +104,6 @@ export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-cop
 export {
   SUPPORTED_KRAFT_VERSIONS,
   VoterSet,
-  type Endpoint,
   type Voter,
 } from './controller/quorum/voter-set.ts'
 export { STANDARD_AUTHORIZER } from './authorizer/authorizer-config.ts'
