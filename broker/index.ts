@@ -101,9 +101,5 @@ export { POLICY_SETTING, policyOf } from './config/policy/policy-setting.ts'
 export { endpointNamed } from './metadata/cluster-image.ts'
 export { uncappedApis } from './node/node-services.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-copies.ts'
-export {
-  SUPPORTED_KRAFT_VERSIONS,
-  VoterSet,
-  type Voter,
-} from './controller/quorum/voter-set.ts'
+export { SUPPORTED_KRAFT_VERSIONS, VoterSet, type Voter } from './controller/quorum/voter-set.ts'
 export { STANDARD_AUTHORIZER } from './authorizer/authorizer-config.ts'

@@ -1,4 +1,5 @@
 import { present } from '../../src/base/assert.ts'
+import { resetTimestamp } from '../../src/base/offset-reset.ts'
 import type { Config } from '../../src/base/config-def.ts'
 import { trimValue } from '../../src/base/config-value.ts'
 import type { Offset } from '../../src/base/ids.ts'
@@ -31,7 +32,7 @@ import { DEAD_LETTER_TOPIC_CONFIGS } from '../share/dead-letter-topic.ts'
 import { DeadLetterWriter } from '../share/dead-letter-writer.ts'
 import { EndOffsets } from '../share/end-offsets.ts'
 import { leaderFetch, type RequestedPartition } from '../share/share-fetch.ts'
-import { firstTimestamp, type ShareGroupSettings } from '../share/share-group-settings.ts'
+import type { ShareGroupSettings } from '../share/share-group-settings.ts'
 import { ShareLeader } from '../share/share-leader.ts'
 import { StateClient } from '../share/state-client.ts'
 
@@ -220,7 +221,7 @@ export class ShareServices {
 
   #initialOffset({ topic, partition }: RequestedPartition, autoOffsetReset: string): Offset | null {
     const { ports, replicas } = this.#options
-    const timestamp = firstTimestamp(autoOffsetReset, ports.clock.wallMs())
+    const timestamp = resetTimestamp(autoOffsetReset, ports.clock.wallMs())
     const [found] = replicas.listOffsets({
       replicaId: -1,
       isolationLevel: 0,

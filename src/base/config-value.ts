@@ -1,5 +1,6 @@
 import { parseInteger, roundInt64 } from './int64.ts'
 import type { ConfigProblemKind } from './errors.ts'
+import { BY_DURATION } from './offset-reset.ts'
 
 /** Kafka's `ConfigDef.Type`. `short` and `int` differ from `long` only in range. */
 export type ConfigType =
@@ -90,9 +91,7 @@ type NamedRule = (name: string, value: ConfigValue) => RuleViolation | null
 
 const THROTTLED_REPLICAS = '[partitionId]:[brokerId],[partitionId]:[brokerId],...'
 const OFFSET_RESET = '[latest, earliest, by_duration:PnDTnHnMn.nS]'
-/** An ISO 8601 duration in days and smaller units, as Java's `Duration.parse` accepts it. */
-const DURATION =
-  /^by_duration:P(?=.)(?:\d+D)?(?:T(?=.)(?:\d+H)?(?:\d+M)?(?:\d+(?:\.\d{1,9})?S)?)?$/i
+const CONSUMER_OFFSET_RESET = '[latest, earliest, none, by_duration:PnDTnHnMn.nS]'
 
 const NAMED_RULES: Readonly<Record<string, NamedRule>> = {
   'non-empty string': (_, value) =>
@@ -109,14 +108,21 @@ const NAMED_RULES: Readonly<Record<string, NamedRule>> = {
     const problem = `${name} must be the literal '*' or a list of replicas in the following format: ${THROTTLED_REPLICAS}`
     return isLegal ? null : { shown: `[${entries.join(', ')}]`, problem }
   },
-  [OFFSET_RESET]: (name, value) => {
+  [OFFSET_RESET]: offsetResetRule('earliest', 'latest'),
+  [CONSUMER_OFFSET_RESET]: offsetResetRule('earliest', 'latest', 'none'),
+}
+
+function offsetResetRule(...policies: readonly string[]): NamedRule {
+  return (name, value) => {
     const text = String(value)
-    if (text === 'latest' || text === 'earliest' || DURATION.test(text)) return null
+    if (policies.includes(text) || BY_DURATION.test(text)) return null
+
+    const listed = policies.map((policy) => `'${policy}'`).join(', ')
     const problem =
-      `Invalid value \`${text}\` for configuration ${name}. The value must be either 'earliest', ` +
-      "'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'."
+      `Invalid value \`${text}\` for configuration ${name}. The value must be either ${listed} ` +
+      "or of the format 'by_duration:<PnDTnHnMn.nS>'."
     return { shown: text, problem }
-  },
+  }
 }
 
 function parseBoolean(text: string): ParsedValue {

@@ -118,7 +118,9 @@ const CONSUMER: readonly ConfigKey[] = [
   setting('max.poll.records', 'int', 500, { valid: '[1,...]' }),
   setting('enable.auto.commit', 'boolean', true),
   setting('auto.commit.interval.ms', 'int', 5000, { valid: '[0,...]' }),
-  setting('auto.offset.reset', 'string', 'latest', { valid: '[latest, earliest, none]' }),
+  setting('auto.offset.reset', 'string', 'latest', {
+    valid: '[latest, earliest, none, by_duration:PnDTnHnMn.nS]',
+  }),
   setting('isolation.level', 'string', 'read_uncommitted', {
     valid: '[read_committed, read_uncommitted]',
   }),

@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { ConfigError } from '../../../src/base/errors.ts'
+import { BY_DURATION } from '../../../src/base/offset-reset.ts'
 import { checkIntegerOption, checkOptionNames } from '../../../src/base/option-checks.ts'
 import { withPrefix } from '../../../src/base/with-prefix.ts'
 import { parseClientConfig, type Properties } from '../../../src/client/client-config.ts'
@@ -159,7 +160,11 @@ export class StreamsConfig {
     parseClientConfig('admin', this.client('admin.', ''))
     const timeoutMs = this.transactionTimeoutMs
     for (const prefix of ['main.consumer.', 'restore.consumer.', 'global.consumer.'] as const) {
-      parseClientConfig('consumer', this.client(prefix, ''))
+      const { config } = parseClientConfig('consumer', this.client(prefix, ''))
+      if (BY_DURATION.test(config.string('auto.offset.reset'))) {
+        throw new ConfigError('auto.offset.reset must be earliest, latest or none in Kafka Streams')
+      }
+
       const isolation = clientProperties(this.#properties, prefix)['isolation.level']
       if (this.isExactlyOnce && isolation !== undefined && isolation !== 'read_committed') {
         throw new ConfigError(

@@ -1,12 +1,13 @@
 import { KafketteError } from '../../base/errors.ts'
 import type { LeaderEpoch, Offset } from '../../base/ids.ts'
+import { resetTimestamp } from '../../base/offset-reset.ts'
 import { keyOf, topicPartitionKey } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import type { Cluster } from '../network/cluster.ts'
 import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
 import { isRetriableForMember, KafkaError } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
-import { lookUpOffsets, OffsetSpec, type IsolationLevel } from './offset-lookup.ts'
+import { lookUpOffsets, type IsolationLevel } from './offset-lookup.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
 import {
   setPosition,
@@ -30,7 +31,7 @@ export interface ConsumerPositionsOptions {
 /** Initializes fetch positions from the committed offsets, or else from `auto.offset.reset`. */
 export class ConsumerPositions {
   readonly #options: ConsumerPositionsOptions
-  #pending: Cancellable | null = null
+  #pending: Pick<Cancellable, 'abandon'> | null = null
   #pendingVersion = -1
   /** Incremented on cancellation, so that stale responses can be ignored. */
   #lookupId = 0
@@ -155,12 +156,12 @@ export class ConsumerPositions {
       queries: states.map(({ topic, partition, resetTo }) => ({
         topic,
         partition,
-        timestampMs: resetTo === 'earliest' ? OffsetSpec.EARLIEST : OffsetSpec.LATEST,
+        timestampMs: resetTimestamp(resetTo ?? 'latest', cluster.ports.clock.wallMs()),
       })),
       onResults: (results) => {
         for (const result of results) {
           const state = byKey.get(topicPartitionKey(result.topic, result.partition))
-          if (state === undefined || !isStillNeeded(state)) continue
+          if (state === undefined || !isStillNeeded(state) || result.offset < 0) continue
           setPosition(state, result.offset, result.leaderEpoch)
           state.resetTo = null
         }
@@ -168,9 +169,20 @@ export class ConsumerPositions {
       },
       done: (error) => {
         this.#pending = null
-        if (error === null) this.#options.onProgress()
-        else this.#options.onError(error)
+        if (error !== null) this.#options.onError(error)
+        else if (states.some(isStillNeeded)) this.#backOff()
+        else this.#options.onProgress()
       },
     })
+  }
+
+  /** As in Java, `by_duration` repeats its lookup until a partition has a recent enough record. */
+  #backOff(): void {
+    const { ports, retryBackoff } = this.#options.cluster
+    const timer = ports.clock.after(retryBackoff.baseMs, 'client.offsets.reset', () => {
+      this.#pending = null
+      this.#options.onProgress()
+    })
+    this.#pending = { abandon: () => ports.clock.cancel(timer) }
   }
 }

@@ -11,7 +11,7 @@ export type SubscriptionMode =
   | { readonly kind: 'pattern'; readonly pattern: Pick<RegExp, 'test'> }
   | { readonly kind: 'regex'; readonly regex: string }
 
-export type ResetPolicy = 'earliest' | 'latest' | 'none'
+export type ResetPolicy = 'earliest' | 'latest' | 'none' | `by_duration:${string}`
 
 /** The log that a partition's leader has during one epoch. */
 export interface LeaderLog {

@@ -77,6 +77,7 @@ it.each([
     },
     'requires isolation.level "read_committed"',
   ],
+  [{ properties: { 'auto.offset.reset': 'by_duration:PT1H' } }, 'earliest, latest or none'],
 ])('rejects %j', (options, message) => {
   expect(() => configOf(options)).toThrow(message)
 })
