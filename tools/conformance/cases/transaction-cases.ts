@@ -127,6 +127,7 @@ function committingOffsets(producer: Body, more: Body = {}): Body {
     topics: [
       {
         name: 'wide',
+        topicId: '$topicId:wide',
         partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }],
       },
     ],
