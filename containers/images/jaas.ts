@@ -9,6 +9,7 @@ import { saslListeners, settingPrefix } from './listeners.ts'
 
 const READ_OPTIONS = /-Djava\.security\.(auth\.login\.config|krb5\.conf)=("[^"]*"|'[^']*'|\S)+/g
 const PACKAGE = 'org.apache.kafka.common.security'
+const OAUTH_MODULE = 'OAuthBearerLoginModule'
 
 /** The `sasl.jaas.config` for a PLAIN or SCRAM mechanism. */
 export function loginConfig(mechanism: string, options: Readonly<Record<string, string>>): string {
@@ -49,6 +50,13 @@ export function applyServerJaas(draft: Draft, path: string): void {
   for (const { listener, mechanism, prefix } of missing) {
     const modules = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
     const config = moduleFor(modules ?? [], mechanism)
+    if (mechanism === 'OAUTHBEARER' && config?.includes(OAUTH_MODULE) === false) {
+      throw new ConfigError(
+        `${path} has no ${OAUTH_MODULE} in the KafkaServer section for listener ${listener}. ` +
+          `Add it, or set ${prefix}sasl.jaas.config`,
+      )
+    }
+
     if (config !== undefined) draft.properties[`${prefix}sasl.jaas.config`] = config
     else if (!mechanism.startsWith('SCRAM')) {
       throw new ConfigError(`${path} has no KafkaServer section for listener ${listener}`)

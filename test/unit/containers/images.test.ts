@@ -354,6 +354,12 @@ describe('logins', () => {
     },
   )
 
+  it('names the JAAS file that lacks the module of OAUTHBEARER', () => {
+    const env = `${SASL} KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,OAUTHBEARER`
+    const files = { '/j.conf': `KafkaServer { ${PLAIN} user_a="1"; };` }
+    expect(() => broker({ image: CP, env, files })).toThrow('/j.conf has no OAuthBearerLoginModule')
+  })
+
   it('reads a JAAS file that the command would write', () => {
     const script = [
       `echo -e 'KafkaServer {\\n${PLAIN}\\n user_a="1";\\n};' > /j.conf`,
