@@ -80,17 +80,14 @@ export function readBootstrapCredentials(disk: Disk): readonly ScramCredential[]
 
 function readRecords(disk: Disk): readonly MetadataRecord[] {
   const records: MetadataRecord[] = []
-  for (const path of [SNAPSHOT_FILE, RECORDS_FILE]) {
+  for (const path of [SNAPSHOT_FILE, RECORDS_FILE].filter((each) => disk.exists(each))) {
     visitSnapshot(read(disk, path), { onRecord: (record) => records.push(record) })
     if (records.length > 0) break
   }
   return records
 }
 
-/** A missing file reads as empty. */
 function read(disk: Disk, path: string): Buffer {
-  if (!disk.exists(path)) return Buffer.alloc(0)
-
   const file = disk.open(path)
   const bytes = file.read(0, Math.min(file.size(), MAX_CHECKPOINT_BYTES))
   file.close()

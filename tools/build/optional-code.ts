@@ -68,11 +68,11 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'broker/controller/config-changes.ts',
   ],
   administration: [
-    apis(20, 21, 34, 35, 37, 43, 45, 46, 55, 57, 60, 64, 70, 73, 75, 80, 81, 82, 94),
+    apis(20, 21, 34, 35, 37, 43, 45, 46, 55, 57, 60, 64, 70, 73, 75, 80, 81, 94),
     'broker/api/shared/quorum-target.ts',
     'broker/controller/{controller-registration,directory-assignment,feature-changes}.ts',
     'broker/controller/{partition-creation,reassignment,topic-deletion}.ts',
-    'broker/controller/quorum/{quorum-description,voter-changes}.ts',
+    'broker/controller/quorum/quorum-description.ts',
     'broker/log/timestamp-search.ts',
     'broker/replica/delayed-delete-records.ts',
     'broker/replica/log-manager/future-log.ts',

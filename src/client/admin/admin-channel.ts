@@ -22,7 +22,6 @@ import type { ClusterNode } from '../network/metadata.ts'
 export const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const
 
 const CONTROLLERS_CALL = {
-  api: describeClusterApi,
   limits: { min: 1 },
   body: () => ({ endpointType: EndpointType.CONTROLLER }),
 } as const
@@ -109,6 +108,7 @@ export class AdminChannel {
     const { body } = await this.request({
       what: 'find the controllers',
       to: 'any',
+      api: describeClusterApi,
       ...CONTROLLERS_CALL,
       check: (response) => firstError([response]),
     })
@@ -209,7 +209,8 @@ export class AdminChannel {
   #updateNodes(): void {
     if (!this.#usesControllers) return this.updater.requestUpdate()
 
-    this.cluster.request('any', 'main', CONTROLLERS_CALL, (_error, response) => {
+    const call = { api: describeClusterApi, ...CONTROLLERS_CALL }
+    this.cluster.request('any', 'main', call, (_error, response) => {
       if (response?.errorCode === ErrorCode.NONE) this.#setControllers(response)
     })
   }
