@@ -1,5 +1,6 @@
 import { isProviderSetting } from '../src/base/config-references.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
+import { readTextWith } from '../src/base/limited-text.ts'
 import {
   parsePropertiesText,
   decodeConfigText,
@@ -7,7 +8,6 @@ import {
 } from '../src/base/properties-text.ts'
 import type { Properties } from '../src/client/index.ts'
 import { resolveSettings } from '../src/real/config-providers.ts'
-import { readTextWith } from '../src/real/input-file.ts'
 import { option, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
 import type { ToolConnection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'

@@ -11,9 +11,9 @@ import {
   type SuperUser,
 } from '../../containers/programs/index.ts'
 import { clientLogin, loginFileOf } from '../../src/base/jaas-file.ts'
+import { readTextWith } from '../../src/base/limited-text.ts'
 import { decodeConfigText, parsePropertiesText } from '../../src/base/properties-text.ts'
 import type { Properties } from '../../src/client/index.ts'
-import { readTextWith } from '../../src/real/input-file.ts'
 import { withToolHost, type ToolHost } from '../tool-host.ts'
 
 const JVM_VARIABLES = ['KAFKA_OPTS', 'SCHEMA_REGISTRY_OPTS', 'JAVA_TOOL_OPTIONS']

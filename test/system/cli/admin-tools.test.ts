@@ -267,7 +267,7 @@ describe('kafkette features', () => {
     const servers = `--bootstrap-server ${cluster.bootstrapServers}`
     const described = await runWith(runFeatures, `${servers} describe`)
     expect(described.out).toMatch(
-      /^Feature: metadata\.version +SupportedMinVersion: 3\.3-IV3 +SupportedMaxVersion: \S+ +FinalizedVersionLevel: 4\.3-IV0 /m,
+      /^Feature: metadata\.version +SupportedMinVersion: 3\.3-IV3 +SupportedMaxVersion: \S+ +FinalizedVersionLevel: 4\.4-IV2 /m,
     )
     const feature = '--feature group.version'
     expect((await runWith(runFeatures, `${servers} downgrade ${feature}=0 --dry-run`)).out).toBe(
