@@ -203,7 +203,7 @@ describe('differences', () => {
           }) !== null,
       ).map(({ name }) => name)
 
-    expect(toleratingReleases('apiKeys[38]')).toEqual(['default', '4.3'])
+    expect(toleratingReleases('apiKeys[38]')).toEqual(['default'])
     expect(toleratingReleases('apiKeys[4]')).toEqual(['2.8'])
   })
 
