@@ -63,7 +63,7 @@ export class ConsumerPositions {
       topic: state.topic,
       partition: state.partition,
       offset: state.position,
-      resetTo: resetPolicy,
+      resetTo: resetPolicy === 'earliest' || resetPolicy === 'latest' ? resetPolicy : 'by_duration',
     })
     setPosition(state, null)
     state.resetTo = resetPolicy

@@ -31,7 +31,7 @@ export interface ClientEvents {
     topic: string
     partition: number
     offset: number | null
-    resetTo: 'earliest' | 'latest'
+    resetTo: 'earliest' | 'latest' | 'by_duration'
   }
   /** The leader's log lacks records before the consumer's position, so the consumer goes back. */
   'client.log-truncated': Client & {
