@@ -34,9 +34,19 @@ export type FaultKind = Exclude<keyof typeof KINDS, MaintenanceKind>
 export const MAINTENANCE_KINDS: readonly string[] = listKinds((it) => it.class === 'maintenance')
 
 /** What the name `maintenance` selects. A saved seed keeps its faults, so this list cannot grow. */
-export const MAINTENANCE_SCHEDULE: readonly string[] = MAINTENANCE_KINDS.filter(
-  (kind) => kind !== 'replace-controller',
-)
+export const MAINTENANCE_SCHEDULE: readonly string[] = [
+  'upgrade-rollback',
+  'rolling-upgrade',
+  'replace-broker',
+  'add-broker',
+  'drain-broker',
+  'rack-failure',
+  'rotate-certificates',
+  'rotate-password',
+  'new-address',
+  'recreate-topic',
+  'unclean-election',
+] satisfies MaintenanceName[]
 
 /** The kinds of fault that `productionFaults` has. */
 export const APPLICATION_KINDS: readonly string[] = listKinds((it) => it.schedules.includes(3))
