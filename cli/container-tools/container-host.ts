@@ -86,8 +86,7 @@ function withJvmOptions(call: ProgramCall, configured: Properties): Properties {
   const path = loginFileOf(options)
   if (path !== null && /^\s*SASL/i.test(configured['security.protocol'] ?? '')) {
     const text = findFile(call, path)?.toString() ?? null
-    const mechanism = configured['sasl.mechanism'] ?? 'GSSAPI'
-    properties['sasl.jaas.config'] ??= clientLogin(path, text, mechanism)
+    properties['sasl.jaas.config'] ??= clientLogin(path, text, configured['sasl.mechanism'])
   }
 
   if (configured['ssl.truststore.location'] === undefined) {

@@ -9,7 +9,11 @@ import { saslListeners, settingPrefix } from './listeners.ts'
 
 const READ_OPTIONS = /-Djava\.security\.(auth\.login\.config|krb5\.conf)=("[^"]*"|'[^']*'|\S)+/g
 const PACKAGE = 'org.apache.kafka.common.security'
-const OAUTH_MODULE = 'OAuthBearerLoginModule'
+/** These mechanisms read their settings from the module's options. The others accept any module. */
+const REQUIRED_MODULES: ReadonlyMap<string, string> = new Map([
+  ['PLAIN', 'PlainLoginModule'],
+  ['OAUTHBEARER', 'OAuthBearerLoginModule'],
+])
 
 /** The `sasl.jaas.config` for a PLAIN or SCRAM mechanism. */
 export function loginConfig(mechanism: string, options: Readonly<Record<string, string>>): string {
@@ -50,9 +54,10 @@ export function applyServerJaas(draft: Draft, path: string): void {
   for (const { listener, mechanism, prefix } of missing) {
     const modules = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
     const config = moduleFor(modules ?? [], mechanism)
-    if (mechanism === 'OAUTHBEARER' && config?.includes(OAUTH_MODULE) === false) {
+    const required = REQUIRED_MODULES.get(mechanism)
+    if (required !== undefined && config?.includes(required) === false) {
       throw new ConfigError(
-        `${path} has no ${OAUTH_MODULE} in the KafkaServer section for listener ${listener}. ` +
+        `${path} has no ${required} in the KafkaServer section for listener ${listener}. ` +
           `Add it, or set ${prefix}sasl.jaas.config`,
       )
     }
@@ -80,7 +85,7 @@ export function applyClientJaas(draft: Draft, variable: string, prefixes: readon
   for (const prefix of prefixes) {
     const usesSasl = /^SASL/i.test(draft.get(`${prefix}security.protocol`) ?? '')
     if (!usesSasl || draft.get(`${prefix}sasl.jaas.config`) !== undefined) continue
-    const mechanism = draft.get(`${prefix}sasl.mechanism`) ?? 'GSSAPI'
+    const mechanism = draft.get(`${prefix}sasl.mechanism`)
     const config = clientLogin(path, mountedOrWritten(draft, path), mechanism)
     draft.properties[`${prefix}sasl.jaas.config`] = config
   }

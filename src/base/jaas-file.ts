@@ -23,7 +23,7 @@ export function loginFileOf(options: string): string | null {
 }
 
 /** The `sasl.jaas.config` of a JAAS file, whose text is null if it is missing. Throws `ConfigError`. */
-export function clientLogin(path: string, text: string | null, mechanism: string): string {
+export function clientLogin(path: string, text: string | null, mechanism = 'GSSAPI'): string {
   const config = moduleFor(parseJaasSections(path, text).get('KafkaClient') ?? [], mechanism)
   if (config === undefined) throw new ConfigError(`${path} has no KafkaClient section`)
   return config

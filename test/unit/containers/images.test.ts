@@ -360,6 +360,12 @@ describe('logins', () => {
     expect(() => broker({ image: CP, env, files })).toThrow('/j.conf has no OAuthBearerLoginModule')
   })
 
+  it('names the JAAS file that lacks the module of PLAIN', () => {
+    const text =
+      'KafkaServer { org.apache.kafka.common.security.scram.ScramLoginModule required; };'
+    expect(() => withJaas(text)).toThrow('/j.conf has no PlainLoginModule')
+  })
+
   it('reads a JAAS file that the command would write', () => {
     const script = [
       `echo -e 'KafkaServer {\\n${PLAIN}\\n user_a="1";\\n};' > /j.conf`,
