@@ -239,7 +239,7 @@ function validateBroker(context: ControlContext, name: string): ApiError | null 
 
   // The voters of a static quorum may not have registered.
   const voters = context.config.list('controller.quorum.voters')
-  if (voters.some((voter) => voter.startsWith(`${Number(name)}@`))) return null
+  if (voters.some((voter) => Number.parseInt(voter) === Number(name))) return null
   return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} found.`)
 }
 
