@@ -1,9 +1,9 @@
 // The values of auto.offset.reset and share.auto.offset.reset (KIP-1106).
 import type { TimestampMs } from './ids.ts'
 
-/** The special ListOffsets timestamps. */
-const LATEST = -1
-const EARLIEST = -2
+/** Special timestamps for ListOffsets. */
+export const OffsetSpec = { LATEST: -1, EARLIEST: -2, MAX_TIMESTAMP: -3 } as const
+
 const MS_BY_UNIT = [86_400_000, 3_600_000, 60_000, 1000] as const
 
 /** An ISO 8601 duration in days and smaller units, as Java's `Duration.parse` accepts it. */
@@ -13,7 +13,8 @@ export const BY_DURATION =
 /** The ListOffsets timestamp at which a consumer without a position starts. */
 export function resetTimestamp(autoOffsetReset: string, nowMs: TimestampMs): TimestampMs {
   const duration = BY_DURATION.exec(autoOffsetReset)
-  if (duration === null) return autoOffsetReset.toLowerCase() === 'earliest' ? EARLIEST : LATEST
+  if (duration === null)
+    return autoOffsetReset.toLowerCase() === 'earliest' ? OffsetSpec.EARLIEST : OffsetSpec.LATEST
 
   const agoMs = MS_BY_UNIT.reduce(
     (sum, ms, index) => sum + ms * Number(duration[index + 1] ?? 0),

@@ -63,7 +63,8 @@ export {
   UnsupportedVersionError,
 } from './kafka-error.ts'
 
-export { OffsetSpec, type IsolationLevel } from './consumer/offset-lookup.ts'
+export { OffsetSpec } from '../base/offset-reset.ts'
+export type { IsolationLevel } from './consumer/offset-lookup.ts'
 export { Producer } from './producer/producer.ts'
 export type {
   TopologyDescription,

@@ -4,7 +4,8 @@ import { parseClientConfig } from '../../../src/client/client-config.ts'
 import { FetchMetrics } from '../../../src/client/client-metrics.ts'
 import type { ConsumerRecord } from '../../../src/client/consumer/consumer-record.ts'
 import { Fetcher, fetcherSettingsOf } from '../../../src/client/consumer/fetcher.ts'
-import { lookUpOffsets, OffsetSpec } from '../../../src/client/consumer/offset-lookup.ts'
+import { OffsetSpec } from '../../../src/base/offset-reset.ts'
+import { lookUpOffsets } from '../../../src/client/consumer/offset-lookup.ts'
 import type {
   IsolationLevel,
   ListOffsetsResult,

@@ -14,7 +14,7 @@ import { decodeAssignment } from '../consumer/consumer-protocol.ts'
 import type { OffsetAndMetadata } from '../consumer/group-offsets.ts'
 import { isUnsupportedVersion, KafkaError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
-import { OffsetSpec } from '../consumer/offset-lookup.ts'
+import { OffsetSpec } from '../../base/offset-reset.ts'
 
 /** A member's protocol in ConsumerGroupDescribe. Older brokers report -1 (unknown). */
 const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const

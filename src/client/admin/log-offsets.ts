@@ -1,6 +1,6 @@
 // The offset lookups that the command-line tools and the dashboard use to reset a group.
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
-import { OffsetSpec } from '../consumer/offset-lookup.ts'
+import { OffsetSpec } from '../../base/offset-reset.ts'
 import type { AdminRecords } from './admin-records.ts'
 
 /**

@@ -1,6 +1,7 @@
 import type { Config, UnknownName } from '../../base/config-def.ts'
 import { KafketteError, messageOf } from '../../base/errors.ts'
 import type { Offset, TimestampMs } from '../../base/ids.ts'
+import { OffsetSpec } from '../../base/offset-reset.ts'
 import { catchPatternError } from '../../base/patterns/pattern-error.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { parseClientConfig, type Properties } from '../client-config.ts'
@@ -12,7 +13,7 @@ import type { ConsumerRecord } from './consumer-record.ts'
 import type { ConsumerGroupMetadata, OffsetAndMetadata } from './group-offsets.ts'
 import { isRetriableForMember } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
-import { OffsetSpec, type ListOffsetsResult } from './offset-lookup.ts'
+import type { ListOffsetsResult } from './offset-lookup.ts'
 import { asPromise, asVoidPromise, withRetries } from '../retry.ts'
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000

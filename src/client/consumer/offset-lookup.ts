@@ -1,4 +1,5 @@
 import type { BrokerId, LeaderEpoch, Offset, TimestampMs } from '../../base/ids.ts'
+import { OffsetSpec } from '../../base/offset-reset.ts'
 import { keyOf, topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../../wire/messages/02-list-offsets.ts'
@@ -13,9 +14,6 @@ const CONSUMER_REPLICA_ID = -1
 export const FIRST_VERSION_WITH_ONE_OFFSET = 1
 const FIRST_VERSION_WITH_ISOLATION = 2
 const FIRST_VERSION_WITH_MAX_TIMESTAMP = 7
-
-/** Special timestamps for ListOffsets. */
-export const OffsetSpec = { LATEST: -1, EARLIEST: -2, MAX_TIMESTAMP: -3 } as const
 
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
 

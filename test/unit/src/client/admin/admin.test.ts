@@ -4,7 +4,7 @@ import {
   AlterOperation,
   ConfigResourceType,
 } from '../../../../../src/client/admin/admin-configs.ts'
-import { OffsetSpec } from '../../../../../src/client/consumer/offset-lookup.ts'
+import { OffsetSpec } from '../../../../../src/base/offset-reset.ts'
 import { encodeAssignment } from '../../../../../src/client/consumer/consumer-protocol.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { metadataApi } from '../../../../../src/wire/messages/03-metadata.ts'
