@@ -27,6 +27,12 @@ export interface HealthCheck {
   readonly retries: number
 }
 
+export interface RestartPolicy {
+  readonly name: 'on-failure' | 'always' | 'unless-stopped'
+  /** Zero means no limit. */
+  readonly maxRetries: number
+}
+
 export interface ContainerOptions {
   /** Its `names` are its aliases. */
   readonly spec: ContainerSpec
@@ -40,6 +46,10 @@ export interface ContainerOptions {
   readonly log?: ContainerLog
   readonly hasTerminal?: boolean
   readonly removesOnExit?: boolean
+  /** The containers that it reaches under another name, by that alias in lower case. */
+  readonly links?: ReadonlyMap<string, string>
+  /** Applies when its command or server exits by itself. Default: it stays exited. */
+  readonly restartPolicy?: RestartPolicy
   /** The timing of `spec.healthCheck`. */
   readonly health?: HealthCheck
 }
@@ -62,6 +72,8 @@ export class Container {
   finishedAt: Date | null = null
   exitCode = 0
   isRestarting = false
+  /** How often its restart policy has started it again. */
+  restartCount = 0
   /** Its servers belong to this project, which may have those of other containers too. */
   project: RunningProject | null = null
   /** The servers that start when a client first connects. */

@@ -5,6 +5,7 @@ import { newPassword } from '../servers/rest-process.ts'
 import type { ProjectRunOptions } from '../servers/running-project.ts'
 import { ContainerNetwork } from './container-network.ts'
 import type { Container } from './container.ts'
+import { Volumes } from './volumes.ts'
 
 /** A suite may start hundreds of clusters, and each keeps its history. */
 const DIAGNOSED_CLUSTERS = 10
@@ -20,6 +21,7 @@ export interface EngineOptions
 export class EngineContext {
   readonly options: EngineOptions
   readonly network: ContainerNetwork
+  readonly volumes: Volumes
   /** For the listeners that only our own clients and nodes use. */
   readonly password = newPassword()
   /** The requests that the engine has rejected. A test may have ignored the error. */
@@ -31,6 +33,7 @@ export class EngineContext {
   constructor(options: EngineOptions) {
     this.options = options
     this.network = new ContainerNetwork(options.scratch)
+    this.volumes = new Volumes(options.scratch, this.network.containers)
   }
 
   /** Prints a line once, because a suite may start the same image for every test. */

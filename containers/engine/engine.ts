@@ -67,6 +67,7 @@ export class Engine extends EngineContext {
       )
     }
 
+    for (const name of spec.files.volumes) this.volumes.create(name)
     this.createdCount += 1
     return this.#add(options, (container, signal) =>
       new MainProcess(container, this, signal).start(),

@@ -8,6 +8,8 @@ const MAX_LINKS = 40
 export interface FileSource {
   readonly path?: string
   readonly content?: string | Buffer
+  /** The name of a volume of the Docker API. */
+  readonly volume?: string
 }
 
 /** The files that a container would get from bind mounts, configs, secrets and its Dockerfile. */
@@ -21,18 +23,29 @@ export class ContainerFiles {
     this.workingDirectory = posix.resolve('/', workingDirectory)
   }
 
-  /** Returns null unless the path is an existing file or directory of a mount. */
-  find(containerPath: string): FileSource | null {
+  /** The names of its volumes. */
+  get volumes(): string[] {
+    return [...this.mounts.values()].flatMap(({ volume }) => volume ?? [])
+  }
+
+  /** The innermost mount that contains the path. */
+  mountOf(containerPath: string): (FileSource & { readonly relativePath: string }) | null {
     const wanted = posix.resolve(this.workingDirectory, containerPath)
     for (let target = wanted; ; target = posix.dirname(target)) {
-      const { path, content } = this.mounts.get(target) ?? {}
-      if (content !== undefined) return target === wanted ? { content } : null
-      if (path !== undefined) {
-        const onHost = join(path, posix.relative(target, wanted))
-        return existsSync(onHost) ? { path: onHost } : null
-      }
-      if (target === '/' || this.mounts.has(target)) return null
+      const source = this.mounts.get(target)
+      if (source !== undefined) return { ...source, relativePath: posix.relative(target, wanted) }
+      if (target === '/') return null
     }
+  }
+
+  /** Returns null unless the path is an existing file or directory of a mount. */
+  find(containerPath: string): FileSource | null {
+    const { path, content, relativePath = '' } = this.mountOf(containerPath) ?? {}
+    if (content !== undefined) return relativePath === '' ? { content } : null
+    if (path === undefined) return null
+
+    const onHost = join(path, relativePath)
+    return existsSync(onHost) ? { path: onHost } : null
   }
 
   /** Follows symbolic links inside the container, as Docker does. Returns null for a cycle. */
