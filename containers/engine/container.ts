@@ -52,6 +52,11 @@ export interface ContainerOptions {
   readonly restartPolicy?: RestartPolicy
   /** The timing of `spec.healthCheck`. */
   readonly health?: HealthCheck
+  /** The defaults of a stop through the Docker API. */
+  readonly stopSignal?: string
+  readonly stopSeconds?: number
+  /** Each has the form `9092/tcp`. */
+  readonly exposedPorts?: readonly string[]
 }
 
 export class Container {
@@ -84,6 +89,8 @@ export class Container {
   serverStart: Promise<void> | null = null
   /** Set once its command has started ZooKeeper. */
   zookeeper: ZooKeeper | null = null
+  /** Called with Docker's name for each change of its status or health. */
+  onChange: (action: string) => void = () => undefined
   readonly #starter: Starter
   #files: Promise<ScriptFiles> | null = null
   #release: (() => Promise<void>) | null = null
@@ -147,6 +154,7 @@ export class Container {
       this.status = 'running'
       this.startedAt = new Date()
       this.exitCode = 0
+      this.onChange('start')
       return true
     })
   }
@@ -167,6 +175,7 @@ export class Container {
       this.status = 'exited'
       this.finishedAt = new Date()
       this.exitCode = exitCode
+      this.onChange('die')
       this.#exit.resolve(exitCode)
       this.#exit = Promise.withResolvers()
       return true
@@ -197,6 +206,7 @@ export class Container {
       this.expectStatus('running')
       for (const handle of this.#handles()) await handle.pause()
       this.status = 'paused'
+      this.onChange('pause')
     })
   }
 
@@ -206,6 +216,7 @@ export class Container {
       this.expectStatus('paused')
       for (const handle of this.#handles()) await handle.resume()
       this.status = 'running'
+      this.onChange('unpause')
     })
   }
 

@@ -9,6 +9,7 @@ import { commandLineOf, plainSpec, type ContainerSpec } from '../model/container
 import { UnsupportedCall, type Destination } from '../model/program.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { superUserOf, type RunningProject } from '../servers/running-project.ts'
+import { ContainerEvents } from './container-events.ts'
 import type { ContainerLog } from './container-log.ts'
 import { PROJECT_LABEL, SERVICE_LABEL } from '../model/docker-conventions.ts'
 import { BRIDGE, Container, type ContainerOptions, type Starter } from './container.ts'
@@ -24,6 +25,7 @@ const OTHER_ROUTES =
 export class Engine extends EngineContext {
   /** The number of containers that tests have created. */
   createdCount = 0
+  readonly events = new ContainerEvents()
   #isStopped = false
 
   get containers(): Container[] {
@@ -136,7 +138,7 @@ export class Engine extends EngineContext {
   /** Kills the container, and deletes its data. */
   async remove(container: Container): Promise<void> {
     await container.stop(0)
-    this.network.containers.delete(container)
+    if (this.network.containers.delete(container)) this.events.record(container, 'destroy')
     removeDirectory(directoryOf(container, this))
   }
 
@@ -150,6 +152,8 @@ export class Engine extends EngineContext {
   #add(options: ContainerOptions, starter: Starter): Container {
     const container = new Container(options, this.network.freeAddress(), starter)
     this.network.containers.add(container)
+    this.events.record(container, 'create')
+    container.onChange = (action) => this.events.record(container, action)
     if (options.removesOnExit === true) void this.#removeOnExit(container)
     return container
   }

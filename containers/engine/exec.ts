@@ -62,10 +62,12 @@ export async function watchHealth(
       write: () => undefined,
       signal: AbortSignal.timeout(timeoutMs),
     })
+    const before: Container['health'] = container.health
     if (exitCode === 0) {
       container.health = 'healthy'
       deadlineMs = performance.now() + intervalMs * retries
     } else if (exitCode === CANNOT_RUN || performance.now() >= deadlineMs)
       container.health = 'unhealthy'
+    if (container.health !== before) container.onChange(`health_status: ${container.health}`)
   }
 }
