@@ -145,7 +145,7 @@ export class ScriptReport {
 
 /** Whether these commands may change ACLs, revoke a login or turn on security. */
 export function changesSecurity({ shell, other }: ReachableText): boolean {
-  const programs = [other, ...shell.split(/\s/).filter((word) => OWN_PROGRAM.test(word))]
+  const programs = [other, ...shell.split(/[\s;&|()'"`]/).filter((word) => OWN_PROGRAM.test(word))]
   return (
     [ACL_CHANGE, USER_REMOVAL, SECURITY_SWITCH].some((pattern) => pattern.test(shell)) ||
     programs.some(mentionsAcls)
