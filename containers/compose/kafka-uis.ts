@@ -1,4 +1,5 @@
 // Recognizes the web UIs of a project, whose ports the dashboard can take.
+import { repositoryOf } from '../images/identify.ts'
 import type { KafkaCluster } from '../servers/kafka-clusters.ts'
 import { findPublished } from '../model/ports.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
@@ -26,6 +27,8 @@ const PRODUCTS: readonly Product[] = [
   { image: /(conduktor-(console|platform)|kafka-map|kouncil)$/, port: 8080, alwaysHasLogin: true },
   { image: /lensesio\/lenses(-hq)?$/, port: 9991, alwaysHasLogin: true },
 ]
+/** These show other servers than brokers, so the dashboard does not replace them. */
+const OTHER_UI = /((schema-registry|kafka-connect|debezium)-ui|zoonavigator(-web|-api)?)$/
 
 const PORT_VARIABLES = [
   'SERVER_PORT',
@@ -59,16 +62,18 @@ export interface KafkaUi extends Pick<Skipped, 'service' | 'notes'> {
   readonly isRestricted: boolean
 }
 
+export function isKafkaUi(image: string): boolean {
+  const name = repositoryOf(image)
+  return OTHER_UI.test(name) || PRODUCTS.some((product) => product.image.test(name))
+}
+
 /** The selected UIs that publish a port. */
 export function findKafkaUis({ skipped, clusters }: ProjectPlan): readonly KafkaUi[] {
   const candidates = clusters.filter(({ brokers }) => brokers.length > 0)
   const [first] = candidates
 
   return skipped.flatMap(({ service, notes }) => {
-    const name = (service.image ?? '')
-      .toLowerCase()
-      .replace(/@.*/s, '')
-      .replace(/:[^/]*$/, '')
+    const name = repositoryOf(service.image ?? '')
     const product = PRODUCTS.find(({ image }) => image.test(name))
     const address = product && publishedAddress(service, product)
     if (!product || !address || first === undefined || service.exclusion !== null) return []

@@ -81,5 +81,7 @@ function sharedNetworks(a: Container, b: Container): string[] {
 
 function namesFor(own: Container, other: Container): readonly string[] {
   const hasDns = own === other || sharedNetworks(own, other).some((name) => name !== BRIDGE)
-  return hasDns ? other.spec.names : [other.address]
+  const links = [...(own.options.links ?? [])]
+  const aliases = links.flatMap(([alias, name]) => (name === other.spec.name ? alias : []))
+  return [...(hasDns ? other.spec.names : [other.address]), ...aliases]
 }

@@ -9,16 +9,21 @@ import {
 import { ProgramCalls } from '../init/program-calls.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { changesSecurity, locate, printable, ScriptReport } from '../init/script-report.ts'
+import type { ContainerSpec } from '../model/container-spec.ts'
 import { UnsupportedCall } from '../model/program.ts'
 import type { CommandCall, Output, ProcessOptions } from '../shell/command.ts'
+import type { ScriptFiles } from '../shell/script-files.ts'
 import { Shell, type ShellOutcome } from '../shell/shell.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 import { RunningServers } from './running-servers.ts'
+import { socat } from './socat.ts'
 
 /** A container polls for its starter script, and a test library for the server's port. */
 const MAX_POLL_MS = 20
 const POLLING_SLEEP_MS = 100
+/** A script that looks for a missing file before this many sleeps in a row is waiting for it. */
+const MAX_FILE_WAITS = 3
 const SOCKET_TABLE = '/proc/net/tcp'
 
 export interface ProcessRequest extends ProcessOptions {
@@ -58,6 +63,7 @@ export async function runProcess(
   await files.upload(SOCKET_TABLE, Buffer.from(socketTable(container, servers)))
 
   let hasLaunched = false
+  let fileWaits = 0
   const shell: Shell = new Shell({
     service: spec,
     isServer: true,
@@ -72,6 +78,7 @@ export async function runProcess(
       }),
       ...calls.commandsFor(programs),
       hostname: (call) => hostname(container, call),
+      socat: (call) => socat(container, call),
     },
     sleep: async (delayMs) => {
       onBlock?.()
@@ -79,8 +86,14 @@ export async function runProcess(
       if (launch !== undefined && !hasLaunched && shell.jobs.isInJob)
         shell.stop('a background job waits before the server has started; start the server first')
 
+      const awaited = container.isService && launch !== undefined && takeMissedMount(spec, files)
+      fileWaits = awaited === false ? 0 : fileWaits + 1
+      if (fileWaits === MAX_FILE_WAITS)
+        shell.stop(`it waits for ${awaited}, but containers cannot share files through a mount`)
+
       const realMs = delayMs <= POLLING_SLEEP_MS ? Math.min(delayMs, MAX_POLL_MS) : delayMs
       await delay(realMs, undefined, { signal: shell.signal }).catch(() => undefined)
+      await container.lifecycle.leaves('paused')
     },
     warn: (text) => {
       const line = `warning: ${printable(locate(shell.at, text))}`
@@ -119,6 +132,13 @@ export async function runProcess(
 function findGap(outcome: ShellOutcome, skippedProgram: string | null): string | null {
   if (outcome.kind === 'stopped') return locate(outcome.at, outcome.reason)
   return skippedProgram === null ? null : `its result is unknown without ${skippedProgram}`
+}
+
+/** Returns a path in a mount that the script has missed since the last call, or false. */
+function takeMissedMount({ files }: ContainerSpec, { missed }: ScriptFiles): string | false {
+  const found = [...missed].find((path) => files.mountOf(path) !== null)
+  missed.clear()
+  return found ?? false
 }
 
 function hostname({ address, spec }: Container, { args }: CommandCall): Output {

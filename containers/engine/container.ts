@@ -1,23 +1,29 @@
 // A container while a command runs: its definition, files, log, network names and lifecycle.
 import { randomBytes } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
 import { KafketteError } from '../../src/base/errors.ts'
 import { within } from '../../src/real/until.ts'
 import type { ScramUser } from '../images/index.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
-import { KILLED, TERMINATED } from '../model/docker-conventions.ts'
-import type { Destination } from '../model/program.ts'
+import { CANNOT_RUN, KILLED, SERVICE_LABEL, TERMINATED } from '../model/docker-conventions.ts'
+import type { Destination, ProgramAddress } from '../model/program.ts'
 import type { RunningProject, ServerHandle } from '../servers/running-project.ts'
 import type { Server } from '../servers/servers.ts'
 import type { ScriptFiles } from '../shell/script-files.ts'
 import { ContainerLog } from './container-log.ts'
+import { ContainerLifecycle, type ContainerState, type ContainerStatus } from './container-state.ts'
 import type { ZooKeeper } from './zookeeper.ts'
 
 /** Docker's default network, in which containers have addresses but no names. */
 export const BRIDGE = 'bridge'
+/** As in Docker, the delay of a restart policy doubles up to a limit. */
+const FIRST_RESTART_DELAY_MS = 100
+const MAX_RESTART_DELAY_MS = 60_000
 
-export type ContainerStatus = 'created' | 'running' | 'paused' | 'exited'
-
-/** Starts the processes of a container, until `signal` aborts. The result frees its ports. */
+/**
+ * Starts the processes of a container, until `signal` aborts, and takes it from the state `launching`
+ * to `running`, perhaps later. The result frees its ports.
+ */
 export type Starter = (container: Container, signal: AbortSignal) => Promise<() => Promise<void>>
 
 export interface HealthCheck {
@@ -59,9 +65,15 @@ export interface ContainerOptions {
   readonly exposedPorts?: readonly string[]
 }
 
+interface Attached {
+  readonly project: RunningProject
+  readonly lazyServers: readonly Server[]
+}
+
 export class Container {
   readonly id = randomBytes(32).toString('hex')
   readonly createdAt = new Date()
+  readonly lifecycle = new ContainerLifecycle()
   readonly log: ContainerLog
   readonly options: ContainerOptions
   /** An IP address that only the other containers can use. */
@@ -69,24 +81,16 @@ export class Container {
   readonly networks: Set<string>
   /** The SCRAM users that its scripts have added for the first start of a node. */
   readonly users: ScramUser[] = []
+  /** The address to which socat forwards each of its ports. */
+  readonly forwards = new Map<number, ProgramAddress>()
   /** A start adds the host ports that the engine chooses, and a network adds its aliases. */
   spec: ContainerSpec
-  status: ContainerStatus = 'created'
   health: 'starting' | 'healthy' | 'unhealthy' | null = null
   startedAt: Date | null = null
   finishedAt: Date | null = null
   exitCode = 0
-  isRestarting = false
   /** How often its restart policy has started it again. */
   restartCount = 0
-  /** Its servers belong to this project, which may have those of other containers too. */
-  project: RunningProject | null = null
-  /** The servers that start when a client first connects. */
-  lazyServers: readonly Server[] = []
-  /** Pending until the command has launched a server or has ended. It never rejects. */
-  launching: Promise<void> | null = null
-  /** Set while its server is starting. It never rejects. */
-  serverStart: Promise<void> | null = null
   /** Set once its command has started ZooKeeper. */
   zookeeper: ZooKeeper | null = null
   /** Called with Docker's name for each change of its status or health. */
@@ -94,6 +98,8 @@ export class Container {
   readonly #starter: Starter
   #files: Promise<ScriptFiles> | null = null
   #release: (() => Promise<void>) | null = null
+  #attached: Attached | null = null
+  #stateBeforePause: ContainerState = 'running'
   #running = new AbortController()
   #exit = Promise.withResolvers<number>()
   /** Lifecycle changes happen one at a time. */
@@ -114,6 +120,25 @@ export class Container {
     this.networks = new Set(options.networks)
     this.spec = { ...spec, name, hostname, names: [...new Set(names)] }
     this.#starter = starter
+  }
+
+  get status(): ContainerStatus {
+    return this.lifecycle.status
+  }
+
+  /** Whether Docker Compose has created it. */
+  get isService(): boolean {
+    return SERVICE_LABEL in this.options.labels
+  }
+
+  /** Its servers belong to this project, which may have those of other containers too. */
+  get project(): RunningProject | null {
+    return this.#attached?.project ?? null
+  }
+
+  /** The servers that start when a client first connects. */
+  get lazyServers(): readonly Server[] {
+    return this.#attached?.lazyServers ?? []
   }
 
   get isRunning(): boolean {
@@ -144,52 +169,49 @@ export class Container {
     ))
   }
 
+  /** Gives it servers, until it exits. */
+  attach(project: RunningProject, lazyServers: readonly Server[] = []): void {
+    this.#attached = { project, lazyServers }
+  }
+
   /** Returns false if it is already running. Its servers become ready later. */
   start(): Promise<boolean> {
-    return this.#change(async () => {
-      if (this.isRunning) return false
-
-      this.#running = new AbortController()
-      this.#release = await this.#starter(this, this.signal)
-      this.status = 'running'
-      this.startedAt = new Date()
-      this.exitCode = 0
-      this.onChange('start')
-      return true
-    })
+    return this.#change(() => this.#start())
   }
 
   /** Kills the servers after `graceMs`. Returns false if it is not running. */
-  stop(graceMs: number, exitCode = graceMs > 0 ? TERMINATED : KILLED): Promise<boolean> {
+  stop(graceMs: number, exitCode = exitCodeOf(graceMs)): Promise<boolean> {
     return this.#change(async () => {
-      if (!this.isRunning) return false
-
-      const handles = this.#handles()
-      this.#running.abort()
-      if (this.options.serviceName === undefined) this.project?.endDiagnoses()
-      if (graceMs > 0)
-        await within({ timeoutMs: graceMs }, Promise.allSettled(handles.map(shutDown)))
-      await Promise.all(handles.map((handle) => handle.kill()))
-      await this.#release?.()
-
-      this.status = 'exited'
-      this.finishedAt = new Date()
-      this.exitCode = exitCode
-      this.onChange('die')
-      this.#exit.resolve(exitCode)
-      this.#exit = Promise.withResolvers()
+      if (this.isRunning) await this.#stop(graceMs, exitCode, 'exited')
+      else if (this.status === 'restarting') this.lifecycle.enter('exited')
+      else return false
       return true
     })
   }
 
-  async restart(graceMs: number): Promise<void> {
-    this.isRestarting = true
-    try {
-      await this.stop(graceMs)
-      await this.start()
-    } finally {
-      this.isRestarting = false
-    }
+  restart(graceMs: number, exitCode = exitCodeOf(graceMs)): Promise<void> {
+    return this.#change(async () => {
+      if (this.isRunning) await this.#stop(graceMs, exitCode, 'restarting')
+      await this.#start()
+    })
+  }
+
+  /** Its command or its server has ended by itself, so its restart policy applies. */
+  async exit(exitCode: number): Promise<void> {
+    const { signal } = this
+    const restarts = this.#restartsAfter(exitCode)
+    await this.#change(async () => {
+      if (!signal.aborted) await this.#stop(0, exitCode, restarts ? 'restarting' : 'exited')
+    })
+    if (!restarts) return
+
+    const delayMs = Math.min(FIRST_RESTART_DELAY_MS * 2 ** this.restartCount, MAX_RESTART_DELAY_MS)
+    await delay(delayMs, undefined, { ref: false })
+    await this.#change(async () => {
+      if (this.status !== 'restarting' || this.signal !== signal) return
+      this.restartCount += 1
+      await this.#start()
+    })
   }
 
   /** The aliases apply from its next start. */
@@ -201,13 +223,23 @@ export class Container {
 
   /** Suspends its servers. Throws `KafketteError` CONTAINER_STATE unless it is running. */
   async pause(): Promise<void> {
-    await this.serverStart
-    await this.#change(async () => {
+    const { lifecycle } = this
+    const isPaused = await this.#change(async () => {
       this.expectStatus('running')
-      for (const handle of this.#handles()) await handle.pause()
-      this.status = 'paused'
+      if (lifecycle.state === 'starting') return false
+
+      const handles = this.#handles()
+      this.#stateBeforePause = lifecycle.state
+      lifecycle.enter('paused')
+      for (const handle of handles) await handle.pause()
       this.onChange('pause')
+      return true
     })
+    if (isPaused) return
+
+    // A stop must not wait for this start.
+    await lifecycle.leaves('starting')
+    await this.pause()
   }
 
   /** Throws `KafketteError` CONTAINER_STATE unless it is paused. */
@@ -215,7 +247,7 @@ export class Container {
     return this.#change(async () => {
       this.expectStatus('paused')
       for (const handle of this.#handles()) await handle.resume()
-      this.status = 'running'
+      this.lifecycle.enter(this.#stateBeforePause)
       this.onChange('unpause')
     })
   }
@@ -227,6 +259,58 @@ export class Container {
       'CONTAINER_STATE',
       `Container ${this.spec.name} is not ${status}; it is ${this.status}`,
     )
+  }
+
+  async #start(): Promise<boolean> {
+    if (this.isRunning) return false
+
+    const stateAfterFailure = this.status === 'created' ? 'created' : 'exited'
+    this.#running = new AbortController()
+    this.lifecycle.enter('launching')
+    try {
+      this.#release = await this.#starter(this, this.signal)
+    } catch (error) {
+      this.#attached = null
+      this.lifecycle.enter(stateAfterFailure)
+      throw error
+    }
+
+    this.startedAt = new Date()
+    this.exitCode = 0
+    this.onChange('start')
+    return true
+  }
+
+  async #stop(graceMs: number, exitCode: number, next: 'restarting' | 'exited'): Promise<void> {
+    const handles = this.#handles()
+    this.lifecycle.enter('stopping')
+    this.#running.abort()
+    if (this.options.serviceName === undefined) this.project?.endDiagnoses()
+
+    try {
+      if (graceMs > 0)
+        await within({ timeoutMs: graceMs }, Promise.allSettled(handles.map(shutDown)))
+      await Promise.all(handles.map((handle) => handle.kill()))
+      await this.#release?.()
+    } finally {
+      this.#attached = null
+      this.forwards.clear()
+      this.finishedAt = new Date()
+      this.exitCode = exitCode
+      this.lifecycle.enter(next)
+      this.onChange('die')
+      this.#exit.resolve(exitCode)
+      this.#exit = Promise.withResolvers()
+    }
+  }
+
+  /** A command that Kafkette cannot run would fail in the same way again. */
+  #restartsAfter(exitCode: number): boolean {
+    const policy = this.options.restartPolicy
+    if (policy === undefined || exitCode === CANNOT_RUN) return false
+
+    const hasRetries = policy.maxRetries === 0 || this.restartCount < policy.maxRetries
+    return policy.name !== 'on-failure' || (exitCode !== 0 && hasRetries)
   }
 
   /** A Compose project has no process for ZooKeeper, so a test must not believe that it stopped one. */
@@ -244,6 +328,10 @@ export class Container {
     this.#lastChange = result.catch(() => undefined)
     return result
   }
+}
+
+function exitCodeOf(graceMs: number): number {
+  return graceMs > 0 ? TERMINATED : KILLED
 }
 
 async function shutDown(handle: ServerHandle): Promise<void> {

@@ -2,10 +2,9 @@
 import type { Cluster } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory } from '../../src/real/data-directory.ts'
-import { identifyCommand, isKnownImage, mayBeKafkaImage } from '../images/identify.ts'
-import { describeUnsupportedServer } from '../images/unsupported-servers.ts'
+import { isKnownImage } from '../images/identify.ts'
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
-import { commandLineOf, plainSpec, type ContainerSpec } from '../model/container-spec.ts'
+import { plainSpec } from '../model/container-spec.ts'
 import { UnsupportedCall, type Destination } from '../model/program.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { superUserOf, type RunningProject } from '../servers/running-project.ts'
@@ -13,14 +12,15 @@ import { ContainerEvents } from './container-events.ts'
 import type { ContainerLog } from './container-log.ts'
 import { PROJECT_LABEL, SERVICE_LABEL } from '../model/docker-conventions.ts'
 import { BRIDGE, Container, type ContainerOptions, type Starter } from './container.ts'
+import { explainRejection, roleOf } from './container-role.ts'
 import { EngineContext } from './engine-context.ts'
 import { MainProcess } from './main-process.ts'
 import { directoryOf, logReadyLines } from './server-launch.ts'
 
 const MODULE_PORTS = [9092, 9093]
-const OTHER_ROUTES =
-  'For a suite that also needs other containers, such as a database, keep Docker and replace only Kafka; ' +
-  'see "kafkette docs existing-tests"'
+const ALREADY_RUNNING =
+  '. "kafkette compose" has started this service; if the command starts Compose itself, use "kafkette containers -- COMMAND"'
+const SKIPPED_UI = 'warning: skipping this Kafka UI, so nothing listens on its ports'
 
 export class Engine extends EngineContext {
   /** The number of containers that tests have created. */
@@ -48,10 +48,7 @@ export class Engine extends EngineContext {
   /** Makes the `kafkette` command fail, and returns the error for the Docker client. */
   rejectImage(given: string): KafketteError {
     const image = given.replace(/^docker\.io\/(library\/)?/, '')
-    const [note] = describeUnsupportedServer({ image, command: [] })
-    const problem =
-      note?.text ?? 'Kafkette runs only Kafka brokers, ZooKeeper, Connect and schema registries'
-    const reason = `${problem}. ${OTHER_ROUTES}`
+    const reason = explainRejection(image)
 
     this.reject(image, reason)
     return new KafketteError('NOT_FOUND', `Cannot run ${image}: ${reason}`)
@@ -61,18 +58,22 @@ export class Engine extends EngineContext {
   create(options: ContainerOptions): Container {
     const { spec } = options
     if (this.#isStopped) throw new KafketteError('STOPPED', 'The command has ended')
-    if (!isRunnable(spec)) throw this.rejectImage(spec.image ?? '')
-    if (this.containers.some((each) => each.spec.name === spec.name)) {
+    const role = roleOf(spec)
+    if (role === 'unsupported') throw this.rejectImage(spec.image ?? '')
+
+    const namesake = this.containers.find((each) => each.spec.name === spec.name)
+    if (namesake !== undefined) {
+      const hint = namesake.options.serviceName === undefined ? '' : ALREADY_RUNNING
       throw new KafketteError(
         'CONTAINER_STATE',
-        `Conflict. The container name "/${spec.name}" is already in use`,
+        `Conflict. The container name "/${spec.name}" is already in use${hint}`,
       )
     }
 
     for (const name of spec.files.volumes) this.volumes.create(name)
     this.createdCount += 1
     return this.#add(options, (container, signal) =>
-      new MainProcess(container, this, signal).start(),
+      role === 'ui' ? this.#skipUi(container) : new MainProcess(container, this, signal).start(),
     )
   }
 
@@ -80,9 +81,11 @@ export class Engine extends EngineContext {
   async adopt(project: RunningProject, logOf: (service: string) => ContainerLog): Promise<void> {
     const { name: projectName, services } = project.plan.project
     const starter: Starter = async (container) => {
+      container.attach(project)
       const stopped = container.servers.filter((server) => !project.isRunning(server))
       for (const server of stopped) await project.restart(server)
 
+      container.lifecycle.enter('running')
       logReadyLines(container)
       return () => Promise.resolve()
     }
@@ -104,7 +107,6 @@ export class Engine extends EngineContext {
         },
         starter,
       )
-      container.project = project
       await container.start()
     }
   }
@@ -158,16 +160,17 @@ export class Engine extends EngineContext {
     return container
   }
 
+  /** As under `kafkette compose`, a UI must not keep the other services from starting. */
+  #skipUi(container: Container): ReturnType<Starter> {
+    container.log.write('stderr', `kafkette: ${SKIPPED_UI}\n`)
+    this.tell(container, SKIPPED_UI)
+    if (container.options.health !== undefined) container.health = 'healthy'
+    container.lifecycle.enter('running')
+    return Promise.resolve(() => Promise.resolve())
+  }
+
   async #removeOnExit(container: Container): Promise<void> {
-    do await container.nextExit
-    while (container.isRestarting)
+    await container.lifecycle.until(() => container.status === 'exited')
     await this.remove(container)
   }
-}
-
-/** An image that is derived from a known one needs a server's variables, or a script that can launch one. */
-function isRunnable(spec: ContainerSpec): boolean {
-  const words = commandLineOf(spec.startup)
-  const runsScript = mayBeKafkaImage(spec.image ?? '') && /(^|\/)(ba)?sh$/.test(words[0] ?? '')
-  return isKnownImage(spec.image) || runsScript || identifyCommand(spec, words) !== 'other'
 }

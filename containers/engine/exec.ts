@@ -1,6 +1,7 @@
 // `docker exec`, and the health check, which is an exec at intervals.
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
+import { setsUpKafka } from '../init/setup-commands.ts'
 import type { ProcessRequest } from './container-shell.ts'
 import { CANNOT_RUN, KILLED } from '../model/docker-conventions.ts'
 import type { Container, HealthCheck } from './container.ts'
@@ -63,11 +64,24 @@ export async function watchHealth(
       signal: AbortSignal.timeout(timeoutMs),
     })
     const before: Container['health'] = container.health
-    if (exitCode === 0) {
+    const verdict = exitCode === CANNOT_RUN ? verdictWithoutCheck(container) : null
+    if (exitCode === 0 || verdict === 'healthy') {
       container.health = 'healthy'
       deadlineMs = performance.now() + intervalMs * retries
-    } else if (exitCode === CANNOT_RUN || performance.now() >= deadlineMs)
+    } else if (verdict === 'unhealthy' || performance.now() >= deadlineMs)
       container.health = 'unhealthy'
     if (container.health !== before) container.onChange(`health_status: ${container.health}`)
   }
+}
+
+/** As under `kafkette compose`, a ready server is healthy, unless the check was to change it. */
+function verdictWithoutCheck({
+  spec,
+  lifecycle,
+  project,
+  zookeeper,
+}: Container): Container['health'] {
+  if (setsUpKafka(spec, spec.healthCheck)) return 'unhealthy'
+  if (lifecycle.state !== 'running') return 'starting'
+  return project !== null || zookeeper !== null ? 'healthy' : 'unhealthy'
 }

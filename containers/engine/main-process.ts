@@ -1,22 +1,24 @@
 // Runs the command of a container in the shell. Its launcher starts a server with the variables and
 // files that the script has prepared, and the container exits when the command or the server does.
 import { messageOf } from '../../src/base/errors.ts'
-import { findFreePort } from '../../src/real/free-port.ts'
 import { within } from '../../src/real/until.ts'
 import { identifyCommand } from '../images/identify.ts'
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
-import { defaultEntrypoint } from '../init/find-scripts.ts'
+import { processWordsOf } from '../init/process-words.ts'
+import { reachableText } from '../init/reachable-text.ts'
 import { readLaunch } from '../init/read-launch.ts'
+import { withLaunch } from '../init/with-launch.ts'
+import { ContainerFiles } from '../model/container-files.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
+import { CANNOT_RUN } from '../model/docker-conventions.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import { LOOPBACK, PortForwarder } from '../network/port-forwarder.ts'
-import { findRoute } from '../network/routes.ts'
 import type { FormClusters } from '../servers/servers.ts'
 import type { CommandCall } from '../shell/command.ts'
-import { CANNOT_RUN } from '../model/docker-conventions.ts'
+import type { ProcessResult } from './container-shell.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 import { watchHealth } from './exec.ts'
+import { publishPorts } from './published-ports.ts'
 import { launchServers, logReadyLines } from './server-launch.ts'
 import { ZooKeeper } from './zookeeper.ts'
 
@@ -27,14 +29,8 @@ export class MainProcess {
   readonly #container: Container
   readonly #context: EngineContext
   readonly #signal: AbortSignal
-  readonly #forwarder = new PortForwarder()
-  /** Resolves when the published ports reach a server, or when it is certain that they never will. */
-  readonly #serving = Promise.withResolvers<void>()
-  /** Resolves when the command has launched its server, waits for something, or has ended. */
-  readonly #blocked = Promise.withResolvers<void>()
-  readonly #launched = Promise.withResolvers<void>()
-  readonly #httpPorts = new Map<number, Promise<number>>()
-  #hasServer = false
+  /** Null until the command has launched a server. It never rejects. */
+  #serverStart: Promise<void> | null = null
 
   constructor(container: Container, context: EngineContext, signal: AbortSignal) {
     this.#container = container
@@ -45,172 +41,120 @@ export class MainProcess {
   /** A `Starter`. Rejects if a published port is in use. */
   async start(): Promise<() => Promise<void>> {
     const container = this.#container
-    await this.#publishPorts().catch((error: unknown) => {
-      this.#forwarder.close()
-      throw error
-    })
-
-    container.launching = this.#launched.promise
+    const forwarder = await publishPorts(container, this.#context)
     const { health } = container.options
     if (health !== undefined) void watchHealth(container, this.#context, health)
-    void this.#runCommand()
-      .catch((error: unknown) => this.#fail(messageOf(error)))
-      .finally(() => {
-        this.#endLaunching()
-        this.#blocked.resolve()
-      })
 
-    // The next container then sees that this one's server is starting, and waits for it.
-    await this.#blocked.promise
-    return () => this.#release()
-  }
-
-  async #release(): Promise<void> {
-    const container = this.#container
-    this.#forwarder.close()
-    await container.serverStart
-    await container.project?.stop()
-
-    container.project = null
-    container.lazyServers = []
-    this.#context.network.publishRoutes()
-  }
-
-  /** A port keeps its number after a restart, because a broker has advertised it. */
-  async #publishPorts(): Promise<void> {
-    const container = this.#container
-    const ports = []
-    for (const port of container.spec.ports) {
-      const published = port.published ?? (await findFreePort())
-      const to = (): Promise<number> => this.#serverPortOf(port.target)
-      await this.#forwarder.listen({
-        service: container.spec.name,
-        host: LOOPBACK,
-        port: published,
-        to,
-      })
-      ports.push({ ...port, published })
-    }
-
-    container.spec = { ...container.spec, ports }
-    this.#forwarder.open()
-  }
-
-  async #serverPortOf(port: number): Promise<number> {
-    await this.#serving.promise
-
-    const { project, spec, address, lazyServers } = this.#container
-    const route = findRoute(project?.plan.network.routesOf({ service: spec }) ?? {}, {
-      host: address,
-      port,
+    // Once the command blocks or ends, the next container sees whether this one's server is starting.
+    await new Promise<void>((onBlock) => {
+      void this.#runCommand(onBlock)
+        .catch((error: unknown) => this.#fail(messageOf(error)))
+        .finally(onBlock)
     })
-    if (route === null) return this.#httpPortOf(port)
 
-    const server = project?.plan.network.serverAt(route)
-    if (server !== undefined && lazyServers.includes(server)) await project?.restart(server)
-    return route.port
+    return async () => {
+      forwarder.close()
+      await this.#serverStart
+      await container.project?.stop()
+      this.#context.network.publishRoutes()
+    }
   }
 
-  /** Rejects unless it is a port of Redpanda's own APIs. */
-  async #httpPortOf(port: number): Promise<number> {
-    const { project, spec, address } = this.#container
-    const { findTarget } = await import('../init/targets.ts')
-    const target = project && findTarget(project.plan, spec, { host: address, port })
-    if (target?.kind.startsWith('redpanda') !== true)
-      throw new Error(`No server listens on port ${port}`)
-
-    const { serveRedpandaHttp } = await import('./redpanda-http.ts')
-    const served =
-      this.#httpPorts.get(port) ?? serveRedpandaHttp(this.#container, this.#context, port)
-    this.#httpPorts.set(port, served)
-    return served
-  }
-
-  async #runCommand(): Promise<void> {
+  async #runCommand(onBlock: () => void): Promise<void> {
     const container = this.#container
-    const { entrypoint, command } = container.spec.startup
-    const given = [
-      ...(entrypoint ?? defaultEntrypoint(container.spec.image, command ?? [])),
-      ...(command ?? []),
-    ]
+    const words = processWordsOf(container.spec)
 
     const { runProcess } = await import('./container-shell.ts')
     const result = await runProcess(container, this.#context, {
-      words: given.length === 0 || given.join(' ') === 'start' ? DEFAULT_COMMAND : given,
+      words: words.length === 0 || words.join(' ') === 'start' ? DEFAULT_COMMAND : words,
       signal: this.#signal,
       streamsScripts: true,
       write: ({ stdout = '', stderr = '' }) => {
         container.log.write('stdout', stdout)
         container.log.write('stderr', stderr)
       },
-      onBlock: this.#blocked.resolve,
-      launch: (call, words) => this.#onLauncher(call, words),
+      onBlock,
+      launch: (call, launcher) => this.#onLauncher(call, launcher),
     })
+    if (result.kind === 'unsupported') await this.#continueWithout(result, words)
 
-    if (result.kind === 'unsupported') return this.#fail(result.reason)
     // The shell has no jobs to wait for, so a script that ends in `wait` returns at once.
-    const keepsRunning = result.kind !== 'exited' || (result.exitCode === 0 && this.#hasServer)
-    if (!keepsRunning) this.#exit(result.exitCode)
+    const hasJobs = this.#serverStart !== null || container.forwards.size > 0
+    if (result.kind === 'exited' && (result.exitCode !== 0 || !hasJobs))
+      return this.#exit(result.exitCode)
+
+    await container.lifecycle.leaves('paused')
+    if (!this.#signal.aborted && container.lifecycle.state === 'launching')
+      container.lifecycle.enter('running')
+  }
+
+  /** A server of a Compose file starts as under `kafkette compose`. Throws for any other container. */
+  async #continueWithout(
+    { reason, concernsSecurity }: Extract<ProcessResult, { kind: 'unsupported' }>,
+    words: readonly string[],
+  ): Promise<void> {
+    const { isService, log } = this.#container
+    const spec = await definitionOf(this.#container)
+    const kind = identifyCommand(spec, [reachableText(spec, words).shell])
+    if (!isService || kind === 'other' || concernsSecurity) throw new UnsupportedCall(reason)
+
+    const line = `warning: the command did not run completely: ${reason}`
+    log.write('stderr', `kafkette: ${line}\n`)
+    this.#context.tell(this.#container, line)
+    if (this.#serverStart !== null) return
+
+    if (kind === 'zookeeper') this.#startZooKeeper(spec)
+    else this.#startServer({ ...(await withLaunch(spec)), healthCheck: [] })
   }
 
   /** Throws `UnsupportedCall`. */
   #onLauncher(call: CommandCall, words: readonly string[]): void {
-    const { spec, address } = this.#container
     const launch = readLaunch(call, words)
-    const { environment: env, files } = launch
-    // The command is already running, so the plan must not treat it as an init script.
-    const startup = { entrypoint: null, command: null }
-    const launched = { ...spec, environment: env, files, launch, startup, healthCheck: [] }
+    const { environment, files } = launch
+    const launched = { ...this.#container.spec, environment, files, launch }
+    if (identifyCommand(launched, launch.words) === 'zookeeper')
+      return this.#startZooKeeper(launched)
 
-    if (identifyCommand(launched, launch.words) === 'zookeeper') {
-      const port = Number(env['ZOOKEEPER_CLIENT_PORT'] ?? env['ZOO_PORT_NUMBER'] ?? ZOOKEEPER_PORT)
-      const shared = {
-        host: address,
-        password: this.#context.password,
-        users: this.#container.users,
-      }
-      return this.#startZooKeeper(
-        launched,
-        this.#container.zookeeper ?? new ZooKeeper(port, shared),
-      )
-    }
-
-    if (this.#hasServer) throw new UnsupportedCall('a container can run only one server')
+    if (this.#serverStart !== null) throw new UnsupportedCall('a container can run only one server')
     if (launch.gap !== null) throw new UnsupportedCall(`${launch.gap}; set variables instead`)
-    this.#startServer(launched)
+    this.#startServer(withoutScripts(launched))
   }
 
-  #startZooKeeper(launched: ContainerSpec, zookeeper: ZooKeeper): void {
+  #startZooKeeper(spec: ContainerSpec): void {
     const container = this.#container
-    container.zookeeper = zookeeper
+    const env = spec.environment
+    const port = Number(env['ZOOKEEPER_CLIENT_PORT'] ?? env['ZOO_PORT_NUMBER'] ?? ZOOKEEPER_PORT)
+    const zookeeper = (container.zookeeper ??= new ZooKeeper(port, {
+      host: container.address,
+      password: this.#context.password,
+      users: container.users,
+    }))
     container.log.write('stdout', `binding to port 0.0.0.0/0.0.0.0:${zookeeper.port}\n`)
 
     within({ timeoutMs: Infinity, signal: this.#signal }, zookeeper.controller).then(
       (controller) =>
-        this.#startServer({ ...launched, ports: [] }, () => [controller ?? []].flat()),
+        this.#startServer({ ...withoutScripts(spec), ports: [] }, () => [controller ?? []].flat()),
       () => undefined,
     )
   }
 
-  #startServer(launched: ContainerSpec, form?: FormClusters): void {
+  #startServer(spec: ContainerSpec, form?: FormClusters): void {
+    const container = this.#container
+    const { lifecycle } = container
     const start = async (): Promise<void> => {
-      const project = await launchServers(this.#container, this.#context, launched, form)
-      this.#serving.resolve()
-      logReadyLines(this.#container)
+      // Unless the container is paused, it must enter the next state before its start returns.
+      if (lifecycle.state === 'paused') await lifecycle.leaves('paused')
+      this.#signal.throwIfAborted()
+      lifecycle.enter('starting')
+
+      const project = await launchServers(container, this.#context, spec, form)
+      this.#signal.throwIfAborted()
+      lifecycle.enter('running')
+      logReadyLines(container)
       void project.failure.then(() => this.#exit(1))
     }
 
-    this.#hasServer = true
-    this.#container.serverStart = start()
-      .catch((error: unknown) => this.#fail(messageOf(error)))
-      .finally(() => (this.#container.serverStart = null))
-    this.#endLaunching()
-  }
-
-  /** After a restart, the container has another main process. */
-  #endLaunching(): void {
-    if (this.#container.launching === this.#launched.promise) this.#container.launching = null
-    this.#launched.resolve()
+    this.#serverStart = start().catch((error: unknown) => this.#fail(messageOf(error)))
   }
 
   #fail(reason: string): void {
@@ -223,6 +167,26 @@ export class MainProcess {
   }
 
   #exit(exitCode: number): void {
-    if (!this.#signal.aborted) void this.#container.stop(0, exitCode)
+    if (this.#signal.aborted) return
+
+    const container = this.#container
+    container.exit(exitCode).catch((error: unknown) => {
+      this.#context.tell(container, `warning: ${messageOf(error)}`)
+    })
   }
+}
+
+/** Docker Compose uploads inline configs before the start. Leaves out what the command has written. */
+async function definitionOf(container: Container): Promise<ContainerSpec> {
+  const files = await container.files()
+  const { mounts, workingDirectory } = files.snapshot()
+  const provided = [...mounts].filter(
+    ([path]) => container.spec.files.mounts.has(path) || files.isProvided(path),
+  )
+  return { ...container.spec, files: new ContainerFiles(new Map(provided), workingDirectory) }
+}
+
+/** The engine itself runs the command and the health check, so the plan must not run them. */
+function withoutScripts(spec: ContainerSpec): ContainerSpec {
+  return { ...spec, startup: { entrypoint: null, command: null }, healthCheck: [] }
 }

@@ -10,12 +10,22 @@ import { exec } from './exec.ts'
 const STATUS_LENGTH = 3
 const GUARD = { bindHost: LOOPBACK, allowedHosts: [], allowedOrigins: [] }
 
+/** The servers of each start of a container, by their port in the container. */
+const served = new WeakMap<AbortSignal, Map<number, Promise<number>>>()
+
 /** Returns the loopback port that serves the container's `port`, until the container stops. */
-export async function serveRedpandaHttp(
+export function serveRedpandaHttp(
   container: Container,
   context: EngineContext,
   port: number,
 ): Promise<number> {
+  const ports = served.get(container.signal) ?? new Map<number, Promise<number>>()
+  const listening = ports.get(port) ?? listen(container, context, port)
+  served.set(container.signal, ports.set(port, listening))
+  return listening
+}
+
+async function listen(container: Container, context: EngineContext, port: number): Promise<number> {
   const { signal } = container
   const tls = container.servers.find(({ broker }) => broker !== null)?.broker?.httpTls?.get(port)
   const app = await createHttpServer({

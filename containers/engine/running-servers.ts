@@ -12,10 +12,13 @@ import {
 import { isLocalHost } from '../network/local-hosts.ts'
 import type { RunningProject } from '../servers/running-project.ts'
 import type { ContainerNetwork } from './container-network.ts'
+import type { ContainerState } from './container-state.ts'
 import type { Container } from './container.ts'
 
 /** Kafka's default for default.api.timeout.ms. */
 const RETRY_TIMEOUT_MS = 60_000
+/** Docker Compose creates all containers first, and starts those without `depends_on` at once. */
+const BEFORE_LAUNCH: readonly ContainerState[] = ['created', 'launching', 'restarting']
 
 type ServerTarget = Extract<InitTarget, { server: unknown }>
 
@@ -31,8 +34,8 @@ export class RunningServers implements ServerAccess {
   readonly #own: Container
   readonly #network: ContainerNetwork
   readonly #process: Process
-  /** The launches for which a client of this process has already waited. */
-  readonly #awaited = new Set<Promise<void>>()
+  /** The containers for whose launch a client of this process has already waited. */
+  readonly #awaited = new Set<Container>()
 
   constructor(own: Container, network: ContainerNetwork, process: Process) {
     this.#process = process
@@ -49,10 +52,11 @@ export class RunningServers implements ServerAccess {
     if (destination.kind !== 'closed') return destination
 
     const start = this.#startOf(address)
-    const launch = retries ? this.#launchOf(address) : null
+    const late = retries && start === null ? this.#lateContainerAt(address) : undefined
     if (start !== null) repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
-    else if (launch !== null) {
-      this.#awaited.add(launch)
+    if (late !== undefined) {
+      const launch = late.lifecycle.leaves(...BEFORE_LAUNCH)
+      this.#awaited.add(late)
       repeatAfter(() => within({ timeoutMs: RETRY_TIMEOUT_MS, signal }, launch))
     }
     return destination
@@ -60,10 +64,12 @@ export class RunningServers implements ServerAccess {
 
   /** Whether a connection would succeed. It starts no server. */
   isOpen(address: ProgramAddress): boolean {
+    if (this.#own.forwards.has(address.port)) return true
+
     const server = this.#findServer(address)?.target.server
     const isLazy = server !== undefined && this.#own.lazyServers.includes(server)
     return isLazy
-      ? this.#own.serverStart === null
+      ? this.#own.lifecycle.state !== 'starting'
       : this.#destinationOf(address, () => undefined).kind !== 'closed'
   }
 
@@ -113,7 +119,8 @@ export class RunningServers implements ServerAccess {
 
   #startOf(address: ProgramAddress): Promise<void> | null {
     const named = this.#network.find(this.#own, address.host)
-    if (named?.serverStart !== null) return named?.serverStart ?? null
+    if (named === undefined) return null
+    if (named.lifecycle.state === 'starting') return named.lifecycle.leaves('starting')
 
     const found = this.#findServer(address)
     const isLazy = found !== null && named.lazyServers.includes(found.target.server)
@@ -121,10 +128,12 @@ export class RunningServers implements ServerAccess {
   }
 
   /** A container's command cannot launch its server while it waits for it. */
-  #launchOf(address: ProgramAddress): Promise<void> | null {
+  #lateContainerAt(address: ProgramAddress): Container | undefined {
     const named = this.#network.find(this.#own, address.host)
-    const launch = named === this.#own && this.#process.isMain ? null : (named?.launching ?? null)
-    return launch === null || this.#awaited.has(launch) ? null : launch
+    if (named === undefined || (named === this.#own && this.#process.isMain)) return undefined
+
+    const isLate = BEFORE_LAUNCH.includes(named.lifecycle.state) && !this.#awaited.has(named)
+    return isLate ? named : undefined
   }
 
   #projects(): RunningProject[] {

@@ -27,7 +27,7 @@ export function directoryOf({ id }: Container, { options }: EngineContext): stri
 }
 
 /**
- * Sets `container.project`, and resolves when its servers are ready. `spec` has the variables and
+ * Attaches the servers to the container, and resolves when they are ready. `spec` has the variables and
  * files that the launcher saw. Throws `KafketteError`.
  */
 export async function launchServers(
@@ -70,8 +70,7 @@ export async function launchServers(
       log: (_, line) => log.write('stdout', `${line}\n`),
     },
   )
-  container.project = project
-  container.lazyServers = lazyServers
+  container.attach(project, lazyServers)
   context.network.publishRoutes()
 
   // A Connect worker may use such a registry, and its connections cannot start one.
@@ -89,7 +88,7 @@ export function logReadyLines({ log, servers }: Container): void {
 
 async function startLazyServers(containers: readonly Container[]): Promise<void> {
   for (const container of containers.slice(1)) {
-    if (container.lazyServers.length > 0) await container.serverStart
+    if (container.lazyServers.length > 0) await container.lifecycle.leaves('starting')
     for (const server of container.lazyServers) await container.project?.restart(server)
   }
 }
@@ -122,7 +121,11 @@ async function planLaunch(
   form: FormClusters,
 ): Promise<ProjectPlan> {
   const scratch = directoryOf(container, context)
-  const joining = { routesFile: context.network.routesFileOf(container), formClusters: form }
+  const joining = {
+    routesFile: context.network.routesFileOf(container),
+    volumeDirectory: context.volumes.directory,
+    formClusters: form,
+  }
   const project = { name: spec.name, files: ['The container'], services: [spec] }
   const plan = (): Promise<ProjectPlan> =>
     planContainers(project, { ...context.options, scratch, joining })

@@ -3,15 +3,9 @@ import { namedBrokerImage } from '../images/identify.ts'
 import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
 import type { Server, Skipped } from '../servers/servers.ts'
 import type { ServiceErrors } from '../servers/service-errors.ts'
+import { processWordsOf } from './process-words.ts'
 import { reachableText } from './reachable-text.ts'
 import { imageHooks, setsUpKafka } from './setup-commands.ts'
-
-const ENTRYPOINTS: readonly (readonly [image: RegExp, program: string])[] = [
-  [/(^|[/-])curl([:@]|$)/, 'curl'],
-  [/(^|\/)redpanda([:@]|$)/, 'rpk'],
-  [/(^|\/)(kcat|kafkacat)([:@]|$)/, 'kcat'],
-  [/(^|\/)dockerize([:@]|$)/, 'dockerize'],
-]
 
 const SETUP_PROGRAM =
   /\b(jikkou|topicctl|julie-?ops|kafka-(gitops|topology-builder|security-manager)|kafkactl|kcctl|kafka-mirror-maker|connect-(standalone|mirror-maker))\b/
@@ -99,27 +93,18 @@ function commandsOf(
   service: ContainerSpec,
   isServer: boolean,
 ): [main: InitCommand, ...hooks: InitCommand[]] {
-  const { startup, image, postStart, healthCheck } = service
+  const { startup, postStart, healthCheck } = service
   const command = startup.command ?? []
-  const entrypoint = startup.entrypoint?.filter(Boolean) ?? defaultEntrypoint(image, command)
   const source =
     command.join('').length < (startup.entrypoint ?? []).join('').length ? 'entrypoint' : 'command'
   const extras = isServer ? imageHooks(service) : []
 
   return [
-    { source, words: [...entrypoint, ...command] },
+    { source, words: processWordsOf(service) },
     ...extras.map((path) => ({ source: 'entrypoint', words: [path] }) as const),
     ...postStart.map((words) => ({ source: 'post_start', words }) as const),
     { source: 'healthcheck', words: healthCheck },
   ]
-}
-
-export function defaultEntrypoint(image: string | null, [first]: readonly string[]): string[] {
-  const program = ENTRYPOINTS.find(([pattern]) => pattern.test(image ?? ''))?.[1]
-  if (program === undefined || first === undefined) return []
-
-  const isArgument = program === 'rpk' ? !/sh$|^rpk$|\//.test(first) : /^-|^https?:/.test(first)
-  return isArgument ? [program] : []
 }
 
 function seemsToSetUp(

@@ -7,23 +7,45 @@ import { idOf } from './kafka-clusters.ts'
 import type { Server } from './servers.ts'
 
 /**
- * A mounted log directory is never used, because it may hold the data of a real broker. Clients
- * still see the container's paths.
+ * A directory that is mounted from this machine is never used, because it may hold the data of a
+ * real broker. Clients still see the container's paths.
  */
-export function moveData(node: Server, root: string): void {
+export function moveData(node: Server, root: string, volumeDirectory?: string): void {
   const { properties, service } = node
-  const directory = join(root, encodeURIComponent(service.name).replace(/^\./, '%2E'))
-  const pathOf = (index: number): string =>
-    join(directory, index < 0 ? 'metadata' : `logs-${index + 1}`)
-
   const given = splitList(properties['log.dirs'] ?? properties['log.dir'])
   const names = given.length > 0 ? given : [defaultLogDir(node)]
+
+  const directory = join(root, encodeName(service.name))
+  const pathOf = (name: string): string => {
+    const index = names.indexOf(name)
+    const own = join(directory, index < 0 ? 'metadata' : `logs-${index + 1}`)
+    return volumeDirectory === undefined ? own : (volumePathOf(node, name, volumeDirectory) ?? own)
+  }
+
   delete properties['log.dir']
-  properties['log.dirs'] = names.map((_, index) => pathOf(index)).join(',')
+  properties['log.dirs'] = names.map(pathOf).join(',')
   properties[LOG_DIR_NAMES] = names.join(',')
 
   const metadata = properties['metadata.log.dir']?.trim()
-  if (metadata) properties['metadata.log.dir'] = pathOf(given.indexOf(metadata))
+  if (metadata) properties['metadata.log.dir'] = pathOf(metadata)
+}
+
+/** Null unless the directory lies in a named volume. */
+function volumePathOf(node: Server, name: string, volumeDirectory: string): string | null {
+  const { volume, relativePath = '' } = node.service.files.mountOf(name) ?? {}
+  if (volume === undefined) return null
+
+  // The broker's metadata is in the controller that replaces ZooKeeper, and ends with that container.
+  if (node.zookeeper.length > 0 && namedBrokerImage(node.service.image) !== 'redpanda') {
+    const text = `in ZooKeeper mode, the volume ${volume} keeps no data for another container`
+    node.notes.push({ level: 'warning', text })
+    return null
+  }
+  return join(volumeDirectory, volume, `logs-${encodeName(relativePath)}`)
+}
+
+function encodeName(name: string): string {
+  return encodeURIComponent(name).replace(/^\./, '%2E')
 }
 
 function defaultLogDir(node: Server): string {

@@ -40,6 +40,8 @@ export interface ServerOptions {
   readonly joining?: {
     /** The file with the routes to the neighbours. */
     readonly routesFile: string
+    /** Has a directory for each named volume. */
+    readonly volumeDirectory: string
     readonly formClusters: FormClusters
   }
 }
@@ -142,7 +144,8 @@ async function arrange(
     joining?.routesFile,
   )
   await network.add(servers, clusters)
-  for (const node of clusters.flatMap(({ nodes }) => nodes)) moveData(node, dataDir ?? scratch)
+  for (const node of clusters.flatMap(({ nodes }) => nodes))
+    moveData(node, dataDir ?? scratch, joining?.volumeDirectory)
 
   return {
     project,

@@ -17,7 +17,7 @@ it('rejects other images and routes by name, and remembers the images', async ()
   const { engine, call } = await startOfflineDocker()
 
   const created = await call('POST /containers/create', { Image: 'postgres:16' })
-  const console = await call('POST /containers/create', { Image: 'provectuslabs/kafka-ui' })
+  const exporter = await call('POST /containers/create', { Image: 'danielqsj/kafka-exporter' })
   await call('POST /images/create?fromImage=redis&tag=7')
   await call('POST /build?t=shop')
   const route = await call('GET /events')
@@ -26,14 +26,14 @@ it('rejects other images and routes by name, and remembers the images', async ()
     status: 404,
     json: { message: expect.stringMatching(/postgres:16.*database/) },
   })
-  expect(console.status).toBe(404)
+  expect(exporter.status).toBe(404)
   expect(route).toMatchObject({
     status: 501,
     json: { message: expect.stringContaining('GET /events') },
   })
   expect([...engine.rejections].map((text) => text.split(': ')[0])).toEqual([
     'postgres:16',
-    'provectuslabs/kafka-ui',
+    'danielqsj/kafka-exporter',
     'redis:7',
     'shop',
   ])

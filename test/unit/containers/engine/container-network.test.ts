@@ -67,6 +67,17 @@ describe('a host name', () => {
   })
 })
 
+it('finds a linked container under its alias, also on the default network', () => {
+  const { engine } = offlineEngine()
+  const networks = ['bridge']
+  const kafka = addContainer(engine, optionsOf('shop-kafka-1', {}, { networks }))
+  const links = new Map([['kafka-1', 'shop-kafka-1']])
+  const client = addContainer(engine, optionsOf('client', {}, { networks, links }))
+
+  expect(engine.network.find(client, 'kafka-1')).toBe(kafka)
+  expect(engine.network.find(kafka, 'client')).toBeUndefined()
+})
+
 describe('the published routes', () => {
   async function publish(brokerNetwork: string) {
     const { engine } = offlineEngine()
@@ -75,11 +86,14 @@ describe('the published routes', () => {
     const idle = addContainer(engine, optionsOf('idle'))
     const file = engine.network.routesFileOf(connect)
 
-    const joining = { routesFile: file, formClusters: <T>(services: T) => services }
-    kafka.project = new PlainProject(await plan({ kafka: kraftService(9092) }), {} as never)
-    connect.project = new PlainProject(
-      await plan({ other: kraftService(9094) }, {}, { joining }),
-      {} as never,
+    const joining = {
+      routesFile: file,
+      volumeDirectory: '',
+      formClusters: <T>(services: T) => services,
+    }
+    kafka.attach(new PlainProject(await plan({ kafka: kraftService(9092) }), {} as never))
+    connect.attach(
+      new PlainProject(await plan({ other: kraftService(9094) }, {}, { joining }), {} as never),
     )
     engine.network.publishRoutes()
 

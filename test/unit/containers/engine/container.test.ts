@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { Container, type ContainerStatus } from '../../../../containers/engine/container.ts'
+import type { ContainerStatus } from '../../../../containers/engine/container-state.ts'
+import { Container, type RestartPolicy } from '../../../../containers/engine/container.ts'
 import { kraftService, REGISTRY_AND_CONNECT } from '../../../support/compose/project-folder.ts'
 import { optionsOf, plainProject, startNothing } from './plain-containers.ts'
 
@@ -97,7 +98,7 @@ describe('the lifecycle', () => {
     await container.restart(0)
 
     expect([signal.aborted, container.signal.aborted]).toEqual([true, false])
-    expect(container).toMatchObject({ exitCode: 0, isRestarting: false })
+    expect(container).toMatchObject({ exitCode: 0, status: 'running' })
 
     const exit = container.nextExit
     await container.stop(0, 5)
@@ -124,8 +125,43 @@ describe('the lifecycle', () => {
     )
 
     await expect(container.restart(0)).rejects.toThrow('The port is in use')
-    expect(container).toMatchObject({ status: 'created', startedAt: null, isRestarting: false })
+    expect(container).toMatchObject({ status: 'created', startedAt: null })
     expect(await container.start()).toBe(true)
+  })
+})
+
+describe('a restart policy', () => {
+  async function exitWith(restartPolicy: RestartPolicy, exitCode: number, times = 1) {
+    const container = new Container(optionsOf('init', {}, { restartPolicy }), ADDRESS, startNothing)
+    await container.start()
+    for (let count = 0; count < times; count += 1) await container.exit(exitCode)
+    return `${container.status} ${container.restartCount}`
+  }
+
+  it.each([
+    ['on-failure', 0, 'exited 0'],
+    ['on-failure', 1, 'running 1'],
+    ['always', 0, 'running 1'],
+    ['unless-stopped', 1, 'running 1'],
+    ['always', 125, 'exited 0'],
+  ] as const)('%s leaves a container that exits with %i %s', async (name, exitCode, expected) => {
+    expect(await exitWith({ name, maxRetries: 0 }, exitCode)).toBe(expected)
+  })
+
+  it('gives up after its retries', async () => {
+    expect(await exitWith({ name: 'on-failure', maxRetries: 1 }, 1, 2)).toBe('exited 1')
+  })
+
+  it('ends when a client stops the container', async () => {
+    const restartPolicy = { name: 'always', maxRetries: 0 } as const
+    const container = new Container(optionsOf('init', {}, { restartPolicy }), ADDRESS, startNothing)
+    await container.start()
+    const exiting = container.exit(1)
+    await container.lifecycle.until(() => container.status === 'restarting')
+
+    expect(await container.stop(0)).toBe(true)
+    await exiting
+    expect(container).toMatchObject({ status: 'exited', exitCode: 1, restartCount: 0 })
   })
 })
 
@@ -136,7 +172,7 @@ describe('the servers of a container', () => {
       registry: REGISTRY_AND_CONNECT.registry,
     })
     const container = new Container(optionsOf('kafka', {}, { serviceName }), ADDRESS, startNothing)
-    container.project = project
+    container.attach(project)
     await container.start()
     return { container, project }
   }
@@ -168,14 +204,13 @@ describe('the servers of a container', () => {
 
   it('are paused only after their start has ended', async () => {
     const { container, project } = await runBroker()
-    const start = Promise.withResolvers<void>()
-    container.serverStart = start.promise
+    container.lifecycle.enter('starting')
 
     const pausing = container.pause()
     await container.start()
     expect(project.calls).toEqual([])
 
-    start.resolve()
+    container.lifecycle.enter('running')
     await pausing
     await container.resume()
     expect(project.calls).toEqual(['pause kafka', 'resume kafka'])

@@ -17,6 +17,10 @@ describe('a new container', () => {
     ['registry.example.com/team/kafka', SCRIPT],
     ['team/kafka', { command: ['/bin/bash', 'start.sh'] }],
     ['team/kafka', { environment: { KAFKA_PROCESS_ROLES: 'broker' } }],
+    ['registry.example.com/alpine', SCRIPT],
+    ['curlimages/curl:8.11.0', { command: ['-s', 'http://connect:8083'] }],
+    ['python:3.15', { command: ['sh', '-c', 'curl -d @sink.json connect:8083/connectors'] }],
+    ['provectuslabs/kafka-ui', {}],
   ])('may have the image %s with %j', (image, fields) => {
     const { engine } = offlineEngine()
     const container = engine.create(optionsOf('kafka', { image, ...fields }))
@@ -32,8 +36,8 @@ describe('a new container', () => {
     ['team/kafka', {}],
     ['team/kafka', { command: ['publish'] }],
     ['postgres:16', SCRIPT],
-    ['registry.example.com/alpine', SCRIPT],
-    ['kafka:5000/tools/alpine:3', SCRIPT],
+    ['alpine', {}],
+    ['kafka:5000/tools/nginx:1', SCRIPT],
   ])('fails the command with the image %s and %j', (image, fields) => {
     const { engine } = offlineEngine()
 
@@ -51,6 +55,29 @@ describe('a new container', () => {
 
     await engine.remove(first)
     expect(engine.create(optionsOf('kafka')).spec.name).toBe('kafka')
+  })
+
+  it.each([
+    ['docker:24.0.2', 'withLocalCompose(true)'],
+    ['docker/compose:1.29.2', 'withLocalCompose(true)'],
+    ['testcontainers/sshd:1.3.0', 'host.docker.internal'],
+  ])("gets advice for the library's helper %s", (image, advice) => {
+    expect(() => offlineEngine().engine.create(optionsOf('helper', { image }))).toThrow(advice)
+  })
+
+  it('with a Kafka UI runs nothing, and is healthy', async () => {
+    const { engine, printed } = offlineEngine()
+    const fields = { image: 'redpandadata/console', command: ['sh', '-c', '/app/console'] }
+    const health = { intervalMs: 1, timeoutMs: 1, startPeriodMs: 0, retries: 1 }
+    const ui = engine.create(optionsOf('ui', fields, { health }))
+    await ui.start()
+
+    expect([ui.lifecycle.state, ui.health, engine.rejections.size]).toEqual([
+      'running',
+      'healthy',
+      0,
+    ])
+    expect(printed).toEqual([expect.stringContaining('skipping this Kafka UI')])
   })
 
   it('needs no name', () => {
@@ -173,6 +200,12 @@ describe('a Compose project', () => {
       expect(logOf(engine.find(name)).split(line)).toHaveLength(3)
     },
   )
+
+  it('names the route for a command that starts the same services', async () => {
+    const { engine } = await adopt()
+
+    expect(() => engine.create(optionsOf('shop-kafka-1'))).toThrow('kafkette containers -- COMMAND')
+  })
 
   it("outlasts the engine, which removes only the tests' own containers", async () => {
     const { engine, project } = await adopt()

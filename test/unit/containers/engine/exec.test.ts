@@ -117,6 +117,7 @@ describe('a health check', () => {
   async function check(
     exitCodes: readonly number[],
     timing: Partial<HealthCheck> = {},
+    hasServer = false,
   ): Promise<string[]> {
     const { engine } = offlineEngine()
     const container = addContainer(engine, optionsOf('kafka', { healthCheck: ['probe'] }))
@@ -124,6 +125,7 @@ describe('a health check', () => {
     const probe = async () => ({ exitCode: remaining.shift() })
     Object.assign(engine.options, { programs: async () => ({ probe }) })
     await container.start()
+    if (hasServer) container.attach(await plainProject({ kafka: kraftService(9092) }))
 
     const states: string[] = []
     let nowMs = 0
@@ -164,7 +166,11 @@ describe('a health check', () => {
     ])
   })
 
-  it('that cannot run fails the container at once', async () => {
+  it('that cannot run passes for a ready server', async () => {
+    expect(await check([125], {}, true)).toEqual(['healthy at 100'])
+  })
+
+  it('that cannot run fails any other container at once', async () => {
     expect(await check([125])).toEqual(['unhealthy at 100'])
   })
 })

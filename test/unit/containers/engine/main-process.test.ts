@@ -3,9 +3,10 @@ import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { Container } from '../../../../containers/engine/container.ts'
 import type { Engine } from '../../../../containers/engine/engine.ts'
+import { ContainerFiles } from '../../../../containers/model/container-files.ts'
 import { offlineEngine } from '../../../support/compose/docker-client.ts'
 import { kraftService } from '../../../support/compose/project-folder.ts'
-import { logOf, optionsOf, plainProject, runScript } from './plain-containers.ts'
+import { launchOf, logOf, optionsOf, plainProject, runScript } from './plain-containers.ts'
 
 const LAUNCH = '/etc/confluent/docker/run'
 const BROKER = {
@@ -36,7 +37,7 @@ describe('a command without a server', () => {
         'out\n',
         expect.stringContaining('No such file'),
       ])
-      expect([container.launching, engine.rejections.size]).toEqual([null, 0])
+      expect([container.status, engine.rejections.size]).toEqual(['exited', 0])
     },
   )
 
@@ -45,20 +46,18 @@ describe('a command without a server', () => {
     async (script) => {
       const { engine } = offlineEngine()
       const { container } = await runScript(engine, script)
-      await setImmediate()
+      await launchOf(container)
 
-      expect(container).toMatchObject({ status: 'running', launching: null })
+      expect(container.lifecycle.state).toBe('running')
     },
   )
 
   it('lets the start end while it sleeps, and is no failure when it is killed', async () => {
     const { engine } = offlineEngine()
     const { container, exit } = await runScript(engine, 'sleep 30; echo late')
-    const { launching } = container
-    expect(launching).not.toBeNull()
+    expect(container.lifecycle.state).toBe('launching')
 
     await container.stop(0)
-    await launching
 
     expect(await exit).toBe(137)
     expect([container.log.entries, engine.rejections.size]).toEqual([[], 0])
@@ -100,6 +99,50 @@ describe('a command that cannot run exactly', () => {
     expect(await exit).toBe(125)
     expect([...engine.rejections]).toEqual([expect.stringContaining('only one server')])
   })
+})
+
+describe('a service of Docker Compose', () => {
+  const SERVICE = { labels: { 'com.docker.compose.service': 'kafka' } }
+  const environment = { ...BROKER, KAFKA_ZOOKEEPER_CONNECT: 'localhost:2181' }
+  const files = new ContainerFiles(new Map([['/shared', { volume: 'shared' }]]))
+
+  it.each([
+    [`export RACK=$(python3 rack.py); ${LAUNCH}`, 'python3'],
+    [`sed -i /^log.cleaner/d /etc/kafka/kafka.properties; ${LAUNCH}`, "image's"],
+    [`until [ -f /shared/id ]; do sleep 0.01; done; ${LAUNCH}`, 'waits for /shared/id'],
+  ])('starts its server from the definition, with a warning: %s', async (script, reason) => {
+    const { engine, printed } = offlineEngine()
+    const { container } = await runScript(engine, script, { environment, files }, SERVICE)
+    await launchOf(container)
+
+    expect([container.lifecycle.state, engine.rejections.size]).toEqual(['starting', 0])
+    expect(printed.at(-1)).toMatch(/^warning: the command did not run completely: command, line 1/)
+    expect(printed.at(-1)).toContain(reason)
+  })
+
+  it.each([
+    [`python3 grant-acls.py; ${LAUNCH}`, 'python3'],
+    [`export KAFKA_SSL_CLIENT_AUTH=required ID=$(python3 id.py); ${LAUNCH}`, 'ssl.client.auth'],
+    ['until [ -f /shared/id ]; do sleep 0.01; done; kafka-topics --create', 'cannot share files'],
+  ])('fails if security may be weaker, or if it is no server: %s', async (script, reason) => {
+    const { engine } = offlineEngine()
+    const { exit } = await runScript(engine, script, { environment, files }, SERVICE)
+
+    expect(await exit).toBe(125)
+    expect([...engine.rejections]).toEqual([expect.stringContaining(reason)])
+  })
+})
+
+it('lets a command that was paused launch its server', async () => {
+  const { engine } = offlineEngine()
+  const script = `until [ -f /go ]; do sleep 0.01; done; ${LAUNCH}`
+  const { container } = await runScript(engine, script, { environment: BROKER })
+  await container.pause()
+  await (await container.files()).upload('/go', Buffer.of())
+  await container.resume()
+  await launchOf(container)
+
+  expect(container.lifecycle.state).toBe('starting')
 })
 
 describe('a server with invalid settings', () => {
@@ -177,7 +220,7 @@ describe('a broker', () => {
       await setImmediate()
 
       expect(zk.zookeeper?.hasBrokers).toBe(true)
-      expect(zk.serverStart).not.toBeNull()
+      expect(zk.lifecycle.state).toBe('starting')
       expect(printed).toEqual(warnings)
     },
   )
@@ -185,7 +228,7 @@ describe('a broker', () => {
   it('cannot join a ZooKeeper that runs beside another broker', async () => {
     const { engine } = offlineEngine()
     const zk = await runZooKeeper(engine)
-    zk.project = await plainProject({ zk: kraftService(9092) })
+    zk.attach(await plainProject({ zk: kraftService(9092) }))
     const { exit } = await runScript(engine, LAUNCH, { environment: BROKER })
 
     expect(await exit).toBe(125)
@@ -202,17 +245,19 @@ describe('a broker', () => {
     const { container, exit } = await runScript(engine, LAUNCH, { environment: BROKER })
     await setImmediate()
 
-    expect(container).toMatchObject({ status: 'running', project: null, launching: null })
-    expect(container.serverStart).not.toBeNull()
+    expect(container).toMatchObject({ status: 'running', project: null })
+    expect(container.lifecycle.state).toBe('starting')
     expect(engine.containers.filter(({ zookeeper }) => zookeeper?.hasBrokers)).toEqual([])
 
     await container.stop(0)
-    expect([await exit, container.serverStart, engine.rejections.size]).toEqual([137, null, 0])
+    expect([await exit, container.status, engine.rejections.size]).toEqual([137, 'exited', 0])
   })
 
-  it('of Redpanda cannot join a node in another container', async () => {
+  it.each([
+    [['redpanda', 'start', '--seeds', 'other:33145']],
+    [['redpanda start', '--kafka-addr PLAINTEXT://0.0.0.0:9092', '--seeds other:33145']],
+  ])('of Redpanda cannot join a node in another container: %j', async (command) => {
     const { engine } = offlineEngine()
-    const command = ['redpanda', 'start', '--seeds', 'other:33145']
     const container = engine.create(
       optionsOf('panda', { image: 'redpandadata/redpanda:v24.1.1', command }),
     )

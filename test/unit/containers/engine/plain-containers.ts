@@ -18,7 +18,10 @@ import { plan } from '../../../support/compose/offline-plan.ts'
 
 export const SUPER_USER = { properties: {} } as SuperUser
 
-export const startNothing: Starter = async () => async () => undefined
+export const startNothing: Starter = async ({ lifecycle }) => {
+  lifecycle.enter('running')
+  return async () => undefined
+}
 
 /** By default, the container has a Kafka image and is on the network `shop`. */
 export function optionsOf(
@@ -49,6 +52,11 @@ export async function runScript(
   const exit = container.nextExit
   await container.start()
   return { container, exit }
+}
+
+/** Resolves when its command has launched a server, blocks for ever or has ended. */
+export function launchOf({ lifecycle }: Container): Promise<void> {
+  return lifecycle.leaves('launching')
 }
 
 export function logOf({ log }: Container, stream = 'stdout'): string {

@@ -1,6 +1,7 @@
 // What an address means for a program in a running container, and whether the program waits for it.
 import { describe, expect, it } from 'vitest'
 import { ContainerLog } from '../../../../containers/engine/container-log.ts'
+import type { ContainerState } from '../../../../containers/engine/container-state.ts'
 import type { Container } from '../../../../containers/engine/container.ts'
 import { RunningServers } from '../../../../containers/engine/running-servers.ts'
 import { ZooKeeper } from '../../../../containers/engine/zookeeper.ts'
@@ -14,7 +15,6 @@ const KRAFT = {
   ...REGISTRY_AND_CONNECT,
   database: { image: 'postgres:16' },
 }
-const PENDING = new Promise<void>(() => undefined)
 
 function zookeeperBroker(name: string) {
   const environment = {
@@ -23,6 +23,10 @@ function zookeeperBroker(name: string) {
     KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1,
   }
   return { image: IMAGE, environment }
+}
+
+function advance({ lifecycle }: Container, ...states: ContainerState[]): void {
+  for (const state of states) lifecycle.enter(state)
 }
 
 function addressOf(text: string): ProgramAddress {
@@ -118,18 +122,23 @@ describe('a program', () => {
     const { resolve } = from(add('client'))
     expect(resolve('starting:9092').wait).toBeUndefined()
 
-    starting.serverStart = Promise.resolve()
-    await expect(resolve('starting:9092').wait?.()).resolves.toBeUndefined()
+    advance(starting, 'launching', 'starting')
+    const waiting = resolve('starting:9092').wait?.()
+    advance(starting, 'running')
+    await expect(waiting).resolves.toBeUndefined()
   })
 
-  it('that retries waits once for a command that has yet to launch its server', async () => {
+  it('that retries waits once for a container that has yet to start and launch its server', async () => {
     const { add, from } = await runProject()
-    add('late').launching = Promise.resolve()
+    const late = add('late')
     const { resolve } = from(add('client'))
 
     expect(resolve('late:9092').wait).toBeUndefined()
-    await expect(resolve('late:9092', true).wait?.()).resolves.toBeUndefined()
+    const waiting = resolve('late:9092', true).wait?.()
     expect(resolve('late:9092', true).wait).toBeUndefined()
+
+    advance(late, 'launching', 'running')
+    await expect(waiting).resolves.toBeUndefined()
   })
 
   it.each([
@@ -138,14 +147,14 @@ describe('a program', () => {
   ])("in %s waits for its own container's launch: %s", async (_, isMain, waits) => {
     const { add, from } = await runProject()
     const own = add('late')
-    own.launching = PENDING
+    advance(own, 'launching')
 
     expect(from(own, isMain).resolve('localhost:9099', true).wait !== undefined).toBe(waits)
   })
 
   it('stops waiting when its container stops', async () => {
     const { add, from } = await runProject()
-    add('starting').serverStart = PENDING
+    advance(add('starting'), 'launching', 'starting')
     const client = add('client')
     await client.start()
 
@@ -157,7 +166,7 @@ describe('a program', () => {
   it('starts a registry that waits for its first client, unless it only tests the port', async () => {
     const { project, service, from } = await runProject()
     const registry = service('registry')
-    registry.lazyServers = registry.servers
+    registry.attach(project, registry.servers)
     project.running.delete(registry.servers[0]!)
     const { servers, resolve } = from(registry)
 
@@ -167,7 +176,7 @@ describe('a program', () => {
     await resolve('registry:8081').wait?.()
     expect(project.calls).toEqual(['restart registry'])
 
-    registry.serverStart = PENDING
+    advance(registry, 'starting')
     expect(servers.isOpen(addressOf('registry:8081'))).toBe(false)
   })
 
