@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { KafketteError } from '../../src/base/errors.ts'
 import { writeAtomically } from '../../src/real/detached-cluster.ts'
-import { isLocalHost } from '../network/local-hosts.ts'
+import { isLocalHost, LOCAL_HOSTS } from '../network/local-hosts.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import type { Routes } from '../network/routes.ts'
 import { BRIDGE, type Container } from './container.ts'
@@ -46,6 +46,14 @@ export class ContainerNetwork {
     return this.neighboursOf(own).find((each) => namesFor(own, each).includes(host.toLowerCase()))
   }
 
+  /** The container, and those that share its network namespace. */
+  atAddressOf(own: Container): Container[] {
+    const others = [...this.containers].filter(
+      (each) => each !== own && each.address === own.address,
+    )
+    return [own, ...others]
+  }
+
   /** The file from which the container's servers read their routes. */
   routesFileOf({ id }: Container): string {
     return join(this.#scratch, `${id}.routes.json`)
@@ -68,7 +76,11 @@ export class ContainerNetwork {
 
       const known = neighbour.project?.plan.network.routesOf({ service: neighbour.spec }) ?? {}
       for (const [address, route] of Object.entries(known)) {
-        if (names.includes(address.replace(/:\d+$/, ''))) routes.set(address, route)
+        const host = address.replace(/:\d+$/, '')
+        if (names.includes(host)) routes.set(address, route)
+        if (host !== own.address || neighbour === own) continue
+
+        for (const local of LOCAL_HOSTS) routes.set(address.replace(host, local), route)
       }
     }
     return Object.fromEntries(routes)

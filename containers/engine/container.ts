@@ -54,6 +54,8 @@ export interface ContainerOptions {
   readonly removesOnExit?: boolean
   /** The containers that it reaches under another name, by that alias in lower case. */
   readonly links?: ReadonlyMap<string, string>
+  /** The container whose address, names and ports it shares. */
+  readonly networkOwner?: string
   /** Applies when its command or server exits by itself. Default: it stays exited. */
   readonly restartPolicy?: RestartPolicy
   /** The timing of `spec.healthCheck`. */

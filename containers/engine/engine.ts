@@ -152,7 +152,11 @@ export class Engine extends EngineContext {
   }
 
   #add(options: ContainerOptions, starter: Starter): Container {
-    const container = new Container(options, this.network.freeAddress(), starter)
+    const owner = options.networkOwner === undefined ? null : this.find(options.networkOwner)
+    const container =
+      owner === null
+        ? new Container(options, this.network.freeAddress(), starter)
+        : new Container(inNetworkOf(owner, options), owner.address, starter)
     this.network.containers.add(container)
     this.events.record(container, 'create')
     container.onChange = (action) => this.events.record(container, action)
@@ -173,4 +177,10 @@ export class Engine extends EngineContext {
     await container.lifecycle.until(() => container.status === 'exited')
     await this.remove(container)
   }
+}
+
+function inNetworkOf({ spec, networks }: Container, options: ContainerOptions): ContainerOptions {
+  const { hostname, names, usesHostNetwork } = spec
+  const shared = { ...options.spec, hostname, names, usesHostNetwork }
+  return { ...options, spec: shared, networks: [...networks] }
 }

@@ -132,8 +132,7 @@ export class MainProcess {
     container.log.write('stdout', `binding to port 0.0.0.0/0.0.0.0:${zookeeper.port}\n`)
 
     within({ timeoutMs: Infinity, signal: this.#signal }, zookeeper.controller).then(
-      (controller) =>
-        this.#startServer({ ...withoutScripts(spec), ports: [] }, () => [controller ?? []].flat()),
+      (controller) => this.#startServer(withoutScripts(spec), () => [controller ?? []].flat()),
       () => undefined,
     )
   }
@@ -147,7 +146,10 @@ export class MainProcess {
       this.#signal.throwIfAborted()
       lifecycle.enter('starting')
 
-      const project = await launchServers(container, this.#context, spec, form)
+      // The controller in a ZooKeeper container has none of the published ports.
+      const sharing = form === undefined ? this.#context.network.atAddressOf(container) : []
+      const ports = sharing.flatMap((each) => each.spec.ports)
+      const project = await launchServers(container, this.#context, { ...spec, ports }, form)
       this.#signal.throwIfAborted()
       lifecycle.enter('running')
       logReadyLines(container)

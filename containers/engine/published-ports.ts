@@ -36,18 +36,18 @@ export async function publishPorts(
 async function destinationOf(
   own: Container,
   context: EngineContext,
-  port: number,
+  ownPort: number,
 ): Promise<number> {
-  await own.lifecycle.leaves('launching')
-  const forward = own.forwards.get(port)
-  if (forward === undefined) return serverPortOf(own, context, port)
+  const { host, port } = own.forwards.get(ownPort) ?? { host: LOOPBACK, port: ownPort }
+  const target = context.network.find(own, host)
+  if (target === undefined) {
+    const text = `socat can forward only to a container on its networks, and not to ${host}`
+    context.tell(own, `warning: ${text}`)
+    throw new Error(text)
+  }
 
-  const target = context.network.find(own, forward.host)
-  if (target !== undefined) return serverPortOf(target, context, forward.port)
-
-  const text = `socat can forward only to a container on its networks, and not to ${forward.host}`
-  context.tell(own, `warning: ${text}`)
-  throw new Error(text)
+  const candidates = context.network.atAddressOf(target)
+  return Promise.any(candidates.map((each) => serverPortOf(each, context, port)))
 }
 
 /** Holds the connection until the container has a ready server. Rejects if it has none at that port. */

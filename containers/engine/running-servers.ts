@@ -1,5 +1,6 @@
 // The servers that the programs of a running container reach: its own, and those of its neighbours.
 import { within } from '../../src/real/until.ts'
+import { hasVariablesOf } from '../images/identify.ts'
 import { listenerDestination } from '../init/listener-destination.ts'
 import type { InitialUsers, ProgramLookup, ServerAccess } from '../init/program-calls.ts'
 import { findTarget, type InitTarget } from '../init/targets.ts'
@@ -20,6 +21,9 @@ const RETRY_TIMEOUT_MS = 60_000
 /** Docker Compose creates all containers first, and starts those without `depends_on` at once. */
 const BEFORE_LAUNCH: readonly ContainerState[] = ['created', 'launching', 'restarting']
 
+const EMPTY_ZOOKEEPER = { kind: 'empty-zookeeper' } as const
+
+type Reached = Destination | typeof EMPTY_ZOOKEEPER
 type ServerTarget = Extract<InitTarget, { server: unknown }>
 
 interface Process {
@@ -44,22 +48,61 @@ export class RunningServers implements ServerAccess {
   }
 
   /** As in an init script, a program waits for a server that is starting. */
-  resolve(address: ProgramAddress, { retries, warn, repeatAfter }: ProgramLookup): Destination {
-    const { signal, onLookup } = this.#process
-    const destination = this.#destinationOf(address, warn)
-    onLookup?.()
+  resolve(address: ProgramAddress, lookup: ProgramLookup): Destination {
+    const destination = this.#destinationOf(address, lookup.warn)
+    this.#process.onLookup?.()
 
+    if (destination.kind === 'empty-zookeeper') return this.#zookeeperWithoutBrokers(lookup)
     if (destination.kind !== 'closed') return destination
 
-    const start = this.#startOf(address)
-    const late = retries && start === null ? this.#lateContainerAt(address) : undefined
-    if (start !== null) repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
-    if (late !== undefined) {
-      const launch = late.lifecycle.leaves(...BEFORE_LAUNCH)
-      this.#awaited.add(late)
-      repeatAfter(() => within({ timeoutMs: RETRY_TIMEOUT_MS, signal }, launch))
-    }
+    const named = this.#containersAt(address)
+    const found = this.#findServer(address)
+    const isLazy =
+      found !== null && named.some((each) => each.lazyServers.includes(found.target.server))
+    if (!this.#repeatAfterStart(named, lookup) && isLazy)
+      lookup.repeatAfter(() => found.project.restart(found.target.server))
     return destination
+  }
+
+  /** A script that only waits for ZooKeeper must not wait for the brokers. */
+  #zookeeperWithoutBrokers(lookup: ProgramLookup): Destination {
+    const awaitBroker = (): void => {
+      const brokers = this.#network
+        .neighboursOf(this.#own)
+        .filter(({ spec }) => hasVariablesOf('broker', spec.environment))
+      this.#repeatAfterStart(brokers, { ...lookup, retries: true })
+    }
+
+    return {
+      kind: 'zookeeper',
+      setSuperUsers: () => Promise.reject(noBroker()),
+      get superUser(): SuperUser {
+        awaitBroker()
+        throw noBroker()
+      },
+    }
+  }
+
+  /** Returns false if no server of these containers is about to become ready. */
+  #repeatAfterStart(containers: readonly Container[], lookup: ProgramLookup): boolean {
+    const { signal, isMain } = this.#process
+    const starting = containers.find(({ lifecycle }) => lifecycle.state === 'starting')
+    if (starting !== undefined) {
+      const start = starting.lifecycle.leaves('starting')
+      lookup.repeatAfter(() => within({ timeoutMs: Infinity, signal }, start))
+      return true
+    }
+
+    // A container's command cannot launch its server while it waits for it.
+    const late = containers
+      .filter((each) => !this.#awaited.has(each) && !(isMain && each === this.#own))
+      .find(({ lifecycle }) => BEFORE_LAUNCH.includes(lifecycle.state))
+    if (late === undefined || !lookup.retries) return false
+
+    const launch = late.lifecycle.leaves(...BEFORE_LAUNCH)
+    this.#awaited.add(late)
+    lookup.repeatAfter(() => within({ timeoutMs: RETRY_TIMEOUT_MS, signal }, launch))
+    return true
   }
 
   /** Whether a connection would succeed. It starts no server. */
@@ -73,7 +116,7 @@ export class RunningServers implements ServerAccess {
       : this.#destinationOf(address, () => undefined).kind !== 'closed'
   }
 
-  #destinationOf(address: ProgramAddress, warn: ProgramLookup['warn']): Destination {
+  #destinationOf(address: ProgramAddress, warn: ProgramLookup['warn']): Reached {
     const found = this.#findServer(address)
     if (found !== null) return serverDestination(found.project, found.target, warn)
 
@@ -92,7 +135,7 @@ export class RunningServers implements ServerAccess {
     return (
       target?.kind === 'listener' &&
       !this.#own.spec.usesHostNetwork &&
-      !this.#own.servers.includes(target.server)
+      !this.#containersAt(address).some(({ servers }) => servers.includes(target.server))
     )
   }
 
@@ -117,23 +160,9 @@ export class RunningServers implements ServerAccess {
     return Promise.all(this.#projects().map((project) => project.awaitMetadata()))
   }
 
-  #startOf(address: ProgramAddress): Promise<void> | null {
-    const named = this.#network.find(this.#own, address.host)
-    if (named === undefined) return null
-    if (named.lifecycle.state === 'starting') return named.lifecycle.leaves('starting')
-
-    const found = this.#findServer(address)
-    const isLazy = found !== null && named.lazyServers.includes(found.target.server)
-    return isLazy ? found.project.restart(found.target.server) : null
-  }
-
-  /** A container's command cannot launch its server while it waits for it. */
-  #lateContainerAt(address: ProgramAddress): Container | undefined {
-    const named = this.#network.find(this.#own, address.host)
-    if (named === undefined || (named === this.#own && this.#process.isMain)) return undefined
-
-    const isLate = BEFORE_LAUNCH.includes(named.lifecycle.state) && !this.#awaited.has(named)
-    return isLate ? named : undefined
+  #containersAt({ host }: ProgramAddress): Container[] {
+    const named = this.#network.find(this.#own, host)
+    return named === undefined ? [] : this.#network.atAddressOf(named)
   }
 
   #projects(): RunningProject[] {
@@ -157,19 +186,11 @@ export class RunningServers implements ServerAccess {
   }
 }
 
-const EMPTY_ZOOKEEPER: Destination = {
-  kind: 'zookeeper',
-  setSuperUsers: () => Promise.reject(noBroker()),
-  get superUser(): SuperUser {
-    throw noBroker()
-  },
-}
-
 function serverDestination(
   project: RunningProject,
   target: ServerTarget,
   warn: ProgramLookup['warn'],
-): Destination {
+): Reached {
   const { server } = target
   if (!project.isRunning(server))
     return target.kind === 'zookeeper' ? EMPTY_ZOOKEEPER : { kind: 'closed' }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { ConfigError, ConnectionError } from '../../src/base/errors.ts'
 import { ensureDirectory } from '../../src/real/data-directory.ts'
 import { poll } from '../../src/real/until.ts'
-import { formClusters, isMember } from '../images/clusters.ts'
+import { formClusters, isMember, withBrokersOf } from '../images/clusters.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import type { ImageService as Translation } from '../images/index.ts'
 import { CONNECT_READY_LINE, nodeReadyLines, REGISTRY_READY_LINE } from '../images/ready-lines.ts'
@@ -155,7 +155,8 @@ function joinCluster(
     owner: context.network.find(container, address.replace(/[:/].*/, '')),
   }))
   const other = owners.find(({ owner }) => owner !== container)
-  if (member === undefined || other === undefined) return formClusters(translations)
+  if (member === undefined) return translations.map((each) => findBrokers(container, context, each))
+  if (other === undefined) return formClusters(translations)
 
   if (style === 'redpanda') {
     throw new ConfigError(
@@ -177,4 +178,20 @@ function joinCluster(
   if (owners.length > 1)
     context.tell(container, `warning: the cluster depends only on the ZooKeeper at ${address}`)
   return [owner.zookeeper.join(container.id, member, address.replace(/^[^/]*/, ''))]
+}
+
+/** Throws `ConnectionError` for a registry whose ZooKeeper has no broker yet. */
+function findBrokers(
+  container: Container,
+  context: EngineContext,
+  service: Translation,
+): Translation {
+  const neighbours = context.network.neighboursOf(container)
+  const members = neighbours.flatMap(({ zookeeper }) => zookeeper?.members ?? [])
+  const url =
+    service.kind === 'registry' ? service.properties['kafkastore.connection.url'] : undefined
+  if (url !== undefined && members.length === 0)
+    throw new ConnectionError(`No broker has joined the ZooKeeper at ${url}`)
+
+  return withBrokersOf(members, service)
 }

@@ -12,8 +12,8 @@ export class ZooKeeper {
   readonly port: number
   readonly #shared: SharedController
   readonly #controller = Promise.withResolvers<BrokerService>()
-  /** The ID of each broker that has joined, by the ID of its container. */
-  readonly #brokerIds = new Map<string, string>()
+  /** The brokers that have joined, by the ID of their container. */
+  readonly #brokers = new Map<string, { readonly id: string; readonly member: ClusterMember }>()
   #chroot: string | null = null
 
   constructor(port: number, shared: SharedController) {
@@ -27,7 +27,11 @@ export class ZooKeeper {
   }
 
   get hasBrokers(): boolean {
-    return this.#brokerIds.size > 0
+    return this.#brokers.size > 0
+  }
+
+  get members(): ClusterMember[] {
+    return [...this.#brokers.values()].map(({ member }) => member)
   }
 
   /** Returns the member as a KRaft broker. Throws `ConfigError`. */
@@ -37,11 +41,12 @@ export class ZooKeeper {
       throw new ConfigError('Clusters with different chroot paths need a ZooKeeper container each')
     }
 
+    const taken = [...this.#brokers.values()].map(({ id }) => id)
     const id =
       member.properties['node.id']?.trim() ??
-      this.#brokerIds.get(containerId) ??
-      nextBrokerId([...this.#brokerIds.values()], 'zookeeper')
-    this.#brokerIds.set(containerId, id)
+      this.#brokers.get(containerId)?.id ??
+      nextBrokerId(taken, 'zookeeper')
+    this.#brokers.set(containerId, { id, member })
 
     const { broker, controller } = splitRoles(member, id, this.#shared)
     this.#controller.resolve(controller)

@@ -56,11 +56,7 @@ export function formClusters(
       ...formCluster(group, chooseAddress),
     ]),
   )
-  return services.map((service) =>
-    service.kind === 'registry'
-      ? { ...service, ...findBrokers(service.properties, service.notes, members) }
-      : (formed.get(service) ?? service),
-  )
+  return services.map((service) => formed.get(service) ?? withBrokersOf(members, service))
 }
 
 /** The KRaft controller that replaces a ZooKeeper container. */
@@ -268,13 +264,14 @@ function redpandaReplication(brokers: number): Properties {
 }
 
 /** Registries before release 7 read the brokers' addresses from ZooKeeper. The URL remains if it leads to none. */
-function findBrokers(
-  given: Properties,
-  notes: readonly Note[],
+export function withBrokersOf(
   members: readonly ClusterMember[],
-): { readonly properties: Properties; readonly notes: readonly Note[] } {
-  const { 'kafkastore.connection.url': url, ...properties } = given
-  if (url === undefined) return { properties, notes }
+  service: ImageService,
+): ImageService {
+  if (service.kind !== 'registry') return service
+  const { 'kafkastore.connection.url': url, ...properties } = service.properties
+  if (url === undefined) return service
+
   const protocol = properties['kafkastore.security.protocol']?.toUpperCase() ?? 'PLAINTEXT'
   const servers = members
     .filter((member) => sharesAddress(member, zookeeperAddresses(url)))
@@ -284,11 +281,15 @@ function findBrokers(
       return found === undefined ? [] : `${found.host || membership.hostname}:${found.port}`
     })
     .join(',')
-  if (servers === '') return { properties: given, notes }
+  if (servers === '') return service
 
   return {
+    ...service,
     properties: { ...properties, 'kafkastore.bootstrap.servers': servers },
-    notes: [...notes, { level: 'info', text: `the brokers at ${servers} replace ZooKeeper` }],
+    notes: [
+      ...service.notes,
+      { level: 'info', text: `the brokers at ${servers} replace ZooKeeper` },
+    ],
   }
 }
 

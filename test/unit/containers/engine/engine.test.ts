@@ -80,6 +80,16 @@ describe('a new container', () => {
     expect(printed).toEqual([expect.stringContaining('skipping this Kafka UI')])
   })
 
+  it('may share the address, names and networks of another', () => {
+    const { engine } = offlineEngine()
+    const owner = engine.create(optionsOf('kafka'))
+    const own = engine.create(optionsOf('init', {}, { networks: [], networkOwner: owner.id }))
+
+    expect(own).toMatchObject({ address: owner.address, networks: owner.networks })
+    expect(own.spec.names).toEqual(expect.arrayContaining([...owner.spec.names]))
+    expect(engine.network.atAddressOf(own)).toEqual([own, owner])
+  })
+
   it('needs no name', () => {
     const { engine } = offlineEngine()
     engine.create(optionsOf(''))

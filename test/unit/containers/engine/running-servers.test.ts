@@ -59,12 +59,12 @@ async function runProject(services: object = KRAFT) {
         warn: expect.unreachable,
         repeatAfter,
       })
-      return { destination, kind: destination.kind, wait: waits[0] }
+      return { destination, kind: destination.kind, wait: waits[0], waits }
     }
     return { servers, resolve }
   }
 
-  return { project, service, add, from }
+  return { engine, project, service, add, from }
 }
 
 describe('an address', () => {
@@ -211,6 +211,22 @@ describe('ZooKeeper', () => {
 
     await service('one').stop(0)
     expect(superUser).toThrow('until one of its brokers is running')
+  })
+
+  it('lets a tool that needs the cluster wait for a broker that has yet to start', async () => {
+    const { engine, resolve } = await runAlone()
+    const environment = { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' }
+    const late = addContainer(
+      engine,
+      optionsOf('late', { environment }, { networks: ['shop_default'] }),
+    )
+    const lookup = resolve('zk:2181')
+    expect(lookup.waits).toEqual([])
+
+    expect(() => Reflect.get(lookup.destination, 'superUser')).toThrow('one of its brokers')
+    const waiting = lookup.waits[0]?.()
+    advance(late, 'launching', 'running')
+    await expect(waiting).resolves.toBeUndefined()
   })
 
   it('without brokers listens on its own port while its container runs', async () => {
