@@ -31,7 +31,7 @@ export function inspectContainer(container: Container): object {
     Image: `sha256:${idOfName(spec.image ?? '')}`,
     Platform: 'linux',
     RestartCount: 0,
-    Mounts: [],
+    Mounts: mountsOf(container),
     State: {
       Status: container.status,
       Running: container.isRunning,
@@ -56,7 +56,9 @@ export function inspectContainer(container: Container): object {
       WorkingDir: spec.files.workingDirectory,
       Labels: options.labels,
       Tty: options.hasTerminal === true,
-      ExposedPorts: Object.fromEntries(spec.ports.map(({ target }) => [`${target}/tcp`, {}])),
+      ExposedPorts: Object.fromEntries(exposedPorts(container).map((port) => [port, {}])),
+      StopSignal: options.stopSignal,
+      StopTimeout: options.stopSeconds,
       ...(options.health !== undefined && { Healthcheck: { Test: ['CMD', ...spec.healthCheck] } }),
     },
     HostConfig: {
@@ -89,7 +91,7 @@ export function summarizeContainer(container: Container): object {
     Status: describeStatus(container),
     HostConfig: { NetworkMode: options.networks[0] ?? BRIDGE },
     NetworkSettings: { Networks: networksOf(container) },
-    Mounts: [],
+    Mounts: mountsOf(container),
   }
 }
 
@@ -100,6 +102,20 @@ function describeStatus({ status, exitCode, startedAt, health }: Container): str
   const seconds = Math.round((Date.now() - startedAt.getTime()) / 1000)
   const detail = status === 'paused' ? 'Paused' : health
   return `Up ${seconds} seconds${detail === null ? '' : ` (${detail})`}`
+}
+
+/** Each has the form `9092/tcp`. */
+export function exposedPorts({ spec, options }: Container): string[] {
+  return [...(options.exposedPorts ?? []), ...spec.ports.map(({ target }) => `${target}/tcp`)]
+}
+
+function mountsOf({ spec }: Container): object[] {
+  return [...spec.files.mounts].flatMap(([Destination, { path, volume }]) => {
+    if (path !== undefined) return { Type: 'bind', Source: path, Destination, RW: false }
+    return volume === undefined
+      ? []
+      : { Type: 'volume', Name: volume, Source: '', Destination, Driver: 'local', RW: true }
+  })
 }
 
 function publishedPorts({ spec, isRunning }: Container): {

@@ -3,10 +3,15 @@ import { isAbsolute, posix } from 'node:path'
 import * as v from 'valibot'
 import { ConfigError } from '../../src/base/errors.ts'
 import { BRIDGE, type ContainerOptions, type HealthCheck } from '../engine/container.ts'
+import type { Volume } from '../engine/volumes.ts'
 import { ContainerFiles, type FileSource } from '../model/container-files.ts'
 import { plainSpec } from '../model/container-spec.ts'
 import type { PortRange } from '../model/ports.ts'
-import { ENDPOINT, FLAG, LABELS, TEXT, TEXTS, variablesOf } from './requests.ts'
+import { isLocalHost } from '../network/local-hosts.ts'
+import { exposedPortsOf } from './image-contents.ts'
+import { aliasesOf, ENDPOINT, FLAG, LABELS, TEXT, TEXTS, variablesOf } from './requests.ts'
+import { isStopSignal } from './signals.ts'
+import { volumeDefinition } from './volume-routes.ts'
 
 const NUMBER = v.nullish(v.number(), 0)
 const WORDS = v.nullish(
@@ -23,31 +28,22 @@ const NANOSECONDS_PER_MS = 1e6
 const DEFAULT_HEALTH_MS = 30_000
 const DEFAULT_RETRIES = 3
 const LARGEST_PORT = 65_535
+const MOUNT_TYPES = ['bind', 'volume']
 const NAME = /^[a-zA-Z0-9][\w.-]+$/
 /** A Windows path has a colon of its own. */
 const BIND = /^((?:[a-z]:)?[^:]+):([^:]+)(?::.*)?$/i
-/** The values that Docker clients send for a field that is not set. */
-const UNSET: ReadonlySet<unknown> = new Set([
-  undefined,
-  null,
-  false,
-  0,
-  -1,
-  '',
-  'no',
-  'default',
-  'root',
-  'root:root',
-])
-/** These fields have no effect that a test can observe. */
-const WITHOUT_EFFECT =
-  /^(name|Attach\w+|\w*Stdin\w*|ConsoleSize|LogConfig|authConfig|platform|Stop\w+|Volumes|Tmpfs)$/
 
-const HOST_CONFIG = v.looseObject({
+const MOUNT = v.object({
+  Type: TEXT,
+  Source: TEXT,
+  Target: v.string(),
+  VolumeOptions: v.nullish(v.object({ Labels: LABELS }), {}),
+})
+const HOST_CONFIG = v.object({
   Binds: TEXTS,
-  Mounts: v.nullish(v.array(v.object({ Type: TEXT, Source: TEXT, Target: v.string() })), []),
+  Mounts: v.nullish(v.array(MOUNT), []),
   PortBindings: v.nullish(
-    v.record(v.string(), v.nullish(v.array(v.object({ HostPort: TEXT })), [])),
+    v.record(v.string(), v.nullish(v.array(v.object({ HostIp: TEXT, HostPort: TEXT })), [])),
     {},
   ),
   PublishAllPorts: FLAG,
@@ -56,7 +52,7 @@ const HOST_CONFIG = v.looseObject({
   AutoRemove: FLAG,
 })
 
-export const CREATE_REQUEST = v.looseObject({
+export const CREATE_REQUEST = v.object({
   Image: v.string(),
   Hostname: TEXT,
   Env: TEXTS,
@@ -65,6 +61,10 @@ export const CREATE_REQUEST = v.looseObject({
   WorkingDir: TEXT,
   Labels: LABELS,
   Tty: FLAG,
+  StopSignal: TEXT,
+  StopTimeout: v.nullish(v.number()),
+  NetworkDisabled: FLAG,
+  Volumes: v.nullish(v.record(v.string(), v.unknown()), {}),
   ExposedPorts: v.nullish(v.record(v.string(), v.unknown()), {}),
   Healthcheck: v.nullish(
     v.object({
@@ -85,22 +85,29 @@ export const CREATE_REQUEST = v.looseObject({
 
 export type CreateRequest = v.InferOutput<typeof CREATE_REQUEST>
 
+interface Definition extends ContainerOptions {
+  /** The labels of each volume that it mounts, in case the volume does not exist yet. */
+  readonly volumes: ReadonlyMap<string, Volume['labels']>
+}
+
 /** `networkOf` returns the name of a network for its name or ID. Throws `KafketteError`. */
 export function containerOptionsOf(
   request: CreateRequest,
   name: string,
   networkOf: (reference: string) => string,
-): ContainerOptions {
+): Definition {
   const { HostConfig: host, Entrypoint: entrypoint, Cmd: command } = request
-  if (name !== '' && !NAME.test(name)) throw new ConfigError(`Invalid container name "${name}"`)
+  if (name !== '') checkName(name)
 
   const endpoints = Object.entries(request.NetworkingConfig.EndpointsConfig)
   const references = [host.NetworkMode, ...endpoints.map(([reference]) => reference)]
-  const named = references.filter((each) => each !== '' && each !== 'default').map(networkOf)
+  const joined = references.filter((each) => each !== '' && each !== 'default')
+  const named = request.NetworkDisabled ? ['none'] : joined.map(networkOf)
   const usesHostNetwork = named.includes('host')
   const startup = { entrypoint: entrypoint.length > 0 ? entrypoint.filter(Boolean) : null, command }
   const [form, ...test] = request.Healthcheck.Test
   const healthCheck = form === 'CMD-SHELL' ? ['sh', '-c', ...test] : test
+  const { mounts, volumes } = mountsOf(request)
 
   return {
     spec: plainSpec({
@@ -112,59 +119,71 @@ export function containerOptionsOf(
       ports: usesHostNetwork ? [] : portsOf(request),
       usesHostNetwork,
       hostname: request.Hostname,
-      names: endpoints.flatMap(([, { Aliases }]) => Aliases),
+      names: endpoints.flatMap(([, endpoint]) => aliasesOf(endpoint)),
       extraHosts: variablesOf(host.ExtraHosts.map((entry) => entry.replace(/[:=]/, '='))),
-      files: new ContainerFiles(new Map(mountsOf(request)), request.WorkingDir),
+      files: new ContainerFiles(mounts, request.WorkingDir),
     }),
     networks: named.length > 0 ? named : [BRIDGE],
     labels: request.Labels,
     hasTerminal: request.Tty,
     removesOnExit: host.AutoRemove,
     health: healthCheck.length > 0 ? healthOf(request) : undefined,
+    stopSignal: isStopSignal(request.StopSignal) ? request.StopSignal : undefined,
+    stopSeconds: request.StopTimeout ?? undefined,
+    exposedPorts: exposedOf(request),
+    volumes,
   }
 }
 
-/** Warns about the requested features that the container will not have. */
-export function warningsOf(request: CreateRequest): string[] {
-  const ignored = [
-    ...unreadFields(request, CREATE_REQUEST.entries),
-    ...unreadFields(request.HostConfig, HOST_CONFIG.entries),
-  ]
-  const volumes = mountsOf(request).flatMap(([target, { path }]) =>
-    path === undefined ? target : [],
-  )
+/** Throws `ConfigError`. */
+export function checkName(name: string): void {
+  if (!NAME.test(name)) throw new ConfigError(`Invalid container name "${name}"`)
+}
+
+/** Warns about the values that the container does not honour, in fields that are read. */
+export function valueWarningsOf({ StopSignal: signal, HostConfig: host }: CreateRequest): string[] {
+  const ports = Object.entries(host.PortBindings)
+  const addresses = new Set(ports.flatMap(([, bindings]) => bindings.map(({ HostIp }) => HostIp)))
 
   return [
-    ...(ignored.length > 0
-      ? [`ignoring ${ignored.join(', ')}: there is no container runtime`]
-      : []),
-    ...volumes.map(
-      (target) => `the volume at ${target} is empty, and keeps nothing for another container`,
+    ...(signal === '' || isStopSignal(signal)
+      ? []
+      : [`StopSignal ${signal}: a stop sends SIGTERM`]),
+    ...ports.flatMap(([port]) => (isTcp(port) ? [] : `the port ${port}: only TCP is published`)),
+    ...[...addresses]
+      .filter((address) => !['', '::'].includes(address) && !isLocalHost(address))
+      .map((address) => `HostIp ${address}: ports are published on 127.0.0.1`),
+    ...host.Mounts.filter(({ Type }) => !MOUNT_TYPES.includes(Type)).map(
+      ({ Type, Target }) => `the ${Type} mount at ${Target}: there is no container runtime`,
     ),
-  ]
+  ].map((text) => `ignoring ${text}`)
 }
 
-function unreadFields(given: object, known: object): string[] {
-  return Object.entries(given)
-    .filter(([name, value]) => !(name in known) && !WITHOUT_EFFECT.test(name) && isSet(value))
-    .map(([name]) => name)
+/** Each has the form `9092/tcp`. */
+function exposedOf({ Image, ExposedPorts }: CreateRequest): string[] {
+  const all = [...exposedPortsOf(Image).map(String), ...Object.keys(ExposedPorts)]
+  return [...new Set(all.map(withProtocol))]
 }
 
-function isSet(value: unknown, depth = 0): boolean {
-  if (typeof value !== 'object' || value === null) return !UNSET.has(value)
-  return depth > 3 || Object.values(value).some((each) => isSet(each, depth + 1))
+function withProtocol(port: string): string {
+  return port.includes('/') ? port.toLowerCase() : `${port}/tcp`
 }
 
-function portsOf({ ExposedPorts: exposed, HostConfig: host }: CreateRequest): PortRange[] {
-  const all = host.PublishAllPorts ? Object.keys(exposed).map((key) => [key, []] as const) : []
+function isTcp(port: string): boolean {
+  return withProtocol(port).endsWith('/tcp')
+}
+
+function portsOf(request: CreateRequest): PortRange[] {
+  const { PublishAllPorts, PortBindings } = request.HostConfig
+  const all = PublishAllPorts ? exposedOf(request).map((key) => [key, []] as const) : []
   const bindings = new Map<string, readonly { HostPort: string }[]>([
     ...all,
-    ...Object.entries(host.PortBindings),
+    ...Object.entries(PortBindings).map(([key, wanted]) => [withProtocol(key), wanted] as const),
   ])
 
   return [...bindings].flatMap(([key, wanted]) => {
-    const [target = '', protocol = 'tcp'] = key.split('/')
-    if (protocol.toLowerCase() !== 'tcp') return []
+    const [target = ''] = key.split('/')
+    if (!isTcp(key)) return []
 
     const hostPorts = new Set(wanted.map(({ HostPort }) => parsePort(HostPort || '0') || null))
     return [...(hostPorts.size > 0 ? hostPorts : [null])].map((published) => ({
@@ -176,24 +195,37 @@ function portsOf({ ExposedPorts: exposed, HostConfig: host }: CreateRequest): Po
   })
 }
 
-function parsePort(text: string): number {
+/** Throws `ConfigError`. */
+export function parsePort(text: string): number {
   if (/^\d+$/.test(text) && Number(text) <= LARGEST_PORT) return Number(text)
   throw new ConfigError(`Expected a port from 0 to ${LARGEST_PORT}, found "${text}"`)
 }
 
-/** As in a Compose file, a bind mount is read and never written, and a volume has no content. */
-function mountsOf({ HostConfig: host }: CreateRequest): (readonly [string, FileSource])[] {
-  const binds = host.Binds.map((bind) => {
-    const [, source = '', target = bind] = BIND.exec(bind) ?? []
-    return { Type: isAbsolute(source) ? 'bind' : 'volume', Source: source, Target: target }
+/** As in a Compose file, a bind mount is read and never written. */
+function mountsOf({ HostConfig: host, Volumes }: CreateRequest): {
+  mounts: Map<string, FileSource>
+  volumes: Definition['volumes']
+} {
+  const short = [...Object.keys(Volumes), ...host.Binds].map((bind) => {
+    const [, Source = '', Target = bind] = BIND.exec(bind) ?? []
+    return v.parse(MOUNT, { Type: isAbsolute(Source) ? 'bind' : 'volume', Source, Target })
   })
+  // Python's client lists the target of each bind mount in Volumes too, so the last entry wins.
+  const byTarget = new Map(
+    [...short, ...host.Mounts].map((each) => [posix.resolve('/', each.Target), each]),
+  )
 
-  return [...binds, ...host.Mounts]
-    .filter(({ Type }) => Type !== 'tmpfs')
-    .map(({ Type, Source, Target }) => [
-      posix.resolve('/', Target),
-      Type === 'bind' ? { path: Source } : {},
-    ])
+  const mounts = new Map<string, FileSource>()
+  const volumes = new Map<string, Volume['labels']>()
+  for (const [target, { Type, Source, VolumeOptions }] of byTarget) {
+    if (Type === 'bind') mounts.set(target, { path: Source })
+    if (Type !== 'volume') continue
+
+    const [volume, labels] = volumeDefinition(Source, VolumeOptions.Labels)
+    mounts.set(target, { volume })
+    volumes.set(volume, labels)
+  }
+  return { mounts, volumes }
 }
 
 function healthOf({ Healthcheck: given }: CreateRequest): HealthCheck {

@@ -10,10 +10,13 @@ import { createHttpServer } from '../../src/real/http-server.ts'
 import type { Engine } from '../engine/engine.ts'
 import { addArchiveRoutes } from './archive-routes.ts'
 import { addContainerRoutes } from './container-routes.ts'
+import { addEventRoutes } from './event-routes.ts'
 import { addNetworkRoutes, Networks } from './network-routes.ts'
+import { checkParameters } from './parameters.ts'
 import { addProcessRoutes } from './process-routes.ts'
 import { parameter, upgrades } from './requests.ts'
 import { addSystemRoutes, API_VERSION } from './system-routes.ts'
+import { addVolumeRoutes } from './volume-routes.ts'
 
 const MAX_BODY_BYTES = 2 ** 20
 const STATUS_BY_CODE: Readonly<Record<string, number>> = {
@@ -57,6 +60,7 @@ export async function createEngineApi(engine: Engine): Promise<FastifyInstance> 
       throw engine.rejectImage(parameter(request, 't') || 'a Dockerfile')
     if (request.is404) throw rejectRoute(request.method, request.url)
   })
+  app.addHook('preHandler', async (request) => checkParameters(request, engine))
   // Docker's own client recognizes an error's message only under this exact type.
   app.addHook('onSend', async (_, reply) => {
     if (String(reply.getHeader('content-type')).includes('json'))
@@ -75,6 +79,8 @@ export async function createEngineApi(engine: Engine): Promise<FastifyInstance> 
   const networks = new Networks(engine)
   addSystemRoutes(app, engine)
   addNetworkRoutes(app, engine, networks)
+  addVolumeRoutes(app, engine)
+  addEventRoutes(app, engine)
   addContainerRoutes(app, engine, networks)
   addProcessRoutes(app, engine)
   addArchiveRoutes(app, engine)

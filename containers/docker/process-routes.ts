@@ -6,17 +6,31 @@ import * as v from 'valibot'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { within } from '../../src/real/until.ts'
 import type { ContainerLogEntry } from '../engine/container-log.ts'
+import { commandLineOf } from '../model/container-spec.ts'
 import { CANNOT_RUN } from '../model/docker-conventions.ts'
 import type { Container } from '../engine/container.ts'
 import type { Engine } from '../engine/engine.ts'
 import { exec } from '../engine/exec.ts'
-import { bodyOf, FLAG, flag, parameter, TEXT, TEXTS, variablesOf } from './requests.ts'
+import { reads } from './parameters.ts'
+import {
+  bodyOf,
+  FLAG,
+  flag,
+  parameter,
+  TEXT,
+  TEXTS,
+  timeOf,
+  upgrades,
+  variablesOf,
+} from './requests.ts'
 import { OutputStream } from './streams.ts'
 
 const MAX_EXECS = 10_000
 const MAX_INPUT_BYTES = 32 * 2 ** 20
 /** Of Kafka's tools, only these read their input. The others need not wait for its end. */
 const IGNORES_INPUT = /(^|\/)kafka-(?!.*producer|acls|run-class)[\w.-]+$/
+const INTERACTIVE = /^(\S*\/)?(\w*sh|kafka-\S*producer\S*( .*)?)$/
+const NO_INPUT = "A container's command has no standard input; use exec to send input"
 
 const EXEC_REQUEST = v.object({
   Cmd: v.pipe(v.array(v.string()), v.minLength(1)),
@@ -45,7 +59,7 @@ export function addProcessRoutes(app: FastifyInstance, engine: Engine): void {
     throw new KafketteError('NOT_FOUND', `No such exec instance: ${parameter(request, 'id')}`)
   }
 
-  app.post('/containers/:id/exec', (request, reply) => {
+  app.post('/containers/:id/exec', reads([], EXEC_REQUEST), (request, reply) => {
     const container = find(request)
     const id = randomBytes(32).toString('hex')
     container.expectStatus('running')
@@ -61,7 +75,7 @@ export function addProcessRoutes(app: FastifyInstance, engine: Engine): void {
     return reply.code(201).send({ Id: id })
   })
 
-  app.post('/exec/:id/start', async (request, reply) => {
+  app.post('/exec/:id/start', reads([], START_REQUEST), async (request, reply) => {
     const found = findExec(request)
     const { Detach: isDetached, Tty: hasTerminal } = bodyOf(request, START_REQUEST)
     found.container.expectStatus('running')
@@ -90,18 +104,30 @@ export function addProcessRoutes(app: FastifyInstance, engine: Engine): void {
   app.post('/exec/:id/resize', (request, reply) => findExec(request) && reply.send())
   app.post('/containers/:id/resize', (request, reply) => find(request) && reply.send())
 
-  app.get('/containers/:id/logs', async (request, reply) => {
+  const logOptions = reads(['follow', 'stdout', 'stderr', 'since', 'until', 'timestamps', 'tail'])
+  app.get('/containers/:id/logs', logOptions, async (request, reply) => {
     const container = find(request)
     await sendLog(container, reply, true, flag(request, 'follow') && container.isRunning)
   })
-  app.post('/containers/:id/attach', async (request, reply) => {
-    if (flag(request, 'stdin')) {
-      throw new KafketteError(
-        'UNSUPPORTED',
-        "A container's command has no standard input; use exec to send input",
-      )
-    }
-    await sendLog(find(request), reply, flag(request, 'logs'), flag(request, 'stream'))
+
+  const attachOptions = reads(['logs', 'stream', 'stdin', 'stdout', 'stderr'])
+  app.post('/containers/:id/attach', attachOptions, async (request, reply) => {
+    const container = find(request)
+    if (flag(request, 'stdin')) rejectInput(engine, container, request)
+    await sendLog(container, reply, flag(request, 'logs'), flag(request, 'stream'))
+  })
+}
+
+/** `docker compose run` always attaches the input, so only input that arrives is an error. */
+function rejectInput(engine: Engine, container: Container, request: FastifyRequest): void {
+  const { spec, options, log } = container
+  if (INTERACTIVE.test(commandLineOf(spec.startup).join(' ')))
+    throw new KafketteError('UNSUPPORTED', NO_INPUT)
+  if (options.hasTerminal === true) return
+
+  upgrades.get(request.raw)?.socket.once('data', () => {
+    log.write('stderr', `kafkette: ${NO_INPUT}\n`)
+    engine.reject(spec.image ?? spec.name, NO_INPUT)
   })
 }
 
@@ -111,13 +137,8 @@ async function runExec(engine: Engine, run: Exec, stream: OutputStream | null): 
   const input = AttachStdin && !IGNORES_INPUT.test(words[0] ?? '') ? (stream?.input ?? null) : null
 
   try {
-    if (
-      input !== null &&
-      Tty &&
-      /^(\S*\/)?(\w*sh|kafka-\S*producer\S*( .*)?)$/.test(words.join(' '))
-    ) {
+    if (input !== null && Tty && INTERACTIVE.test(words.join(' ')))
       throw new ConfigError('an exec cannot be interactive; leave out -t, and pipe its input')
-    }
 
     run.exitCode = await exec(run.container, engine, {
       words,
@@ -156,8 +177,8 @@ async function sendLog(
   follows: boolean,
 ): Promise<void> {
   const { request } = reply
-  const sinceMs = Number(parameter(request, 'since')) * 1000 || 0
-  const untilMs = Number(parameter(request, 'until')) * 1000 || Infinity
+  const sinceMs = timeOf(parameter(request, 'since')) ?? 0
+  const untilMs = timeOf(parameter(request, 'until')) ?? Infinity
   const tail = /^\d+$/.test(parameter(request, 'tail'))
     ? Number(parameter(request, 'tail'))
     : Infinity
@@ -168,14 +189,16 @@ async function sendLog(
   const send = ({ stream: name, data, timeMs }: ContainerLogEntry): void => {
     if (!isWanted[name] || timeMs < sinceMs || timeMs > untilMs) return
 
-    const time = hasTimestamps ? `${new Date(timeMs).toISOString()} ` : ''
+    // Docker's timestamps have a fixed width, in nanoseconds.
+    const time = hasTimestamps ? new Date(timeMs).toISOString().replace('Z', '000000Z ') : ''
     stream.write(name, Buffer.concat([Buffer.from(time), data]))
   }
   if (sendsPast) log.entries.slice(Math.max(0, log.entries.length - tail)).forEach(send)
 
   if (follows) {
     const unsubscribe = log.follow(send)
-    await within({ timeoutMs: Infinity, signal: stream.signal }, nextExit).catch(() => undefined)
+    const limits = { timeoutMs: untilMs - Date.now(), signal: stream.signal }
+    await within(limits, nextExit).catch(() => undefined)
     unsubscribe()
   }
   stream.end()

@@ -1,8 +1,9 @@
-// Reads the parameters, filters and bodies of the Docker API's requests.
+// Reads the parameters and bodies of the Docker API's requests.
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { FastifyRequest } from 'fastify'
 import * as v from 'valibot'
+import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 
 /** Clients send null for omitted fields. */
@@ -10,21 +11,21 @@ export const TEXT = v.nullish(v.string(), '')
 export const FLAG = v.nullish(v.boolean(), false)
 export const TEXTS = v.nullish(v.array(v.string()), [])
 export const LABELS = v.nullish(v.record(v.string(), v.string()), {})
-export const ENDPOINT = v.nullish(v.object({ Aliases: TEXTS }), {})
-
-const FILTERS = v.record(
-  v.string(),
-  v.union([v.array(v.string()), v.record(v.string(), v.boolean())]),
+export const ENDPOINT = v.nullish(
+  v.object({
+    Aliases: TEXTS,
+    IPAMConfig: v.nullish(v.object({ IPv4Address: TEXT }), {}),
+  }),
+  {},
 )
+
+const ANY_OBJECT = v.looseObject({})
 
 /** The requests whose connections were upgraded to a raw stream. Node does not read their bodies. */
 export const upgrades = new WeakMap<
   IncomingMessage,
   { readonly socket: Duplex; readonly body: Buffer }
 >()
-
-/** By filter name, whether an object matches one of the filter's values. */
-export type Filters<T> = Readonly<Record<string, (object: T, value: string) => boolean>>
 
 /** A parameter of the path or the query, or the empty string. */
 export function parameter({ params, query }: FastifyRequest, name: string): string {
@@ -36,7 +37,27 @@ export function parameter({ params, query }: FastifyRequest, name: string): stri
 }
 
 export function flag(request: FastifyRequest, name: string): boolean {
-  return !/^(|0|no|false|none)$/i.test(parameter(request, name).trim())
+  return isTrue(parameter(request, name))
+}
+
+export function isTrue(text: string): boolean {
+  return !/^(|0|no|false|none)$/i.test(text.trim())
+}
+
+/** Returns null if the parameter is absent. Throws `ConfigError`. */
+export function integer(request: FastifyRequest, name: string): number | null {
+  const text = parameter(request, name)
+  if (/^([+-]?\d+)?$/.test(text)) return text === '' ? null : Number(text)
+  throw new ConfigError(`Expected an integer for "${name}", found "${text}"`)
+}
+
+/** Reads Unix seconds, a date, or a duration before now. Returns null for none. Throws `ConfigError`. */
+export function timeOf(text: string): number | null {
+  if (/^\d*(\.\d+)?$/.test(text)) return Math.floor(Number(text) * 1000) || null
+  if (/^\d{4}-/.test(text) && !Number.isNaN(Date.parse(text))) return Date.parse(text)
+
+  const parts = text.split(/(?<=[a-z])(?=\d)/) as Duration[]
+  return parts.reduce<number>((timeMs, part) => timeMs - parseDurationMs(part), Date.now())
 }
 
 /** Throws `ConfigError`. */
@@ -48,41 +69,14 @@ export function bodyOf<Schema extends v.GenericSchema>(
   return parse('request body', body?.toString() ?? '', schema)
 }
 
-/** An object must have every label, and one of the values of each other filter. Throws `ConfigError`. */
-export function select<T>(
-  request: FastifyRequest,
-  objects: readonly T[],
-  filters: Filters<T>,
-): T[] {
-  const given = Object.entries(parse('filters', parameter(request, 'filters'), FILTERS))
-  const tests = given.map(([name, list]) => {
-    const matches = Object.hasOwn(filters, name) ? filters[name] : undefined
-    if (matches === undefined)
-      throw new ConfigError(`Kafkette does not support the filter "${name}"`)
-
-    const values = Array.isArray(list) ? list : Object.keys(list)
-    return (object: T): boolean =>
-      name === 'label' || values.length === 0
-        ? values.every((value) => matches(object, value))
-        : values.some((value) => matches(object, value))
-  })
-  return objects.filter((object) => tests.every((test) => test(object)))
+/** Every field of the body. Throws `ConfigError`. */
+export function jsonOf(request: FastifyRequest): object {
+  return bodyOf(request, ANY_OBJECT)
 }
 
-/** `filter` is `name` or `name=value`. */
-export function hasLabel(labels: Readonly<Record<string, string>>, filter: string): boolean {
-  const [name = '', value] = filter.split(/=(.*)/s)
-  return Object.hasOwn(labels, name) && (value === undefined || labels[name] === value)
-}
-
-/** Docker takes a regular expression, of which clients use only the anchors. */
-export function matchesName(name: string, filter: string): boolean {
-  const text = filter.replace(/^\^?\/?\??/, '').replace(/\$$/, '')
-  return (
-    name.includes(text) &&
-    (!filter.startsWith('^') || name.startsWith(text)) &&
-    (!filter.endsWith('$') || name.endsWith(text))
-  )
+/** The names and the fixed address under which an endpoint's container is reached. */
+export function aliasesOf({ Aliases, IPAMConfig }: v.InferOutput<typeof ENDPOINT>): string[] {
+  return [...Aliases, IPAMConfig.IPv4Address].filter(Boolean)
 }
 
 /** Reads a list of `NAME=value`. */
@@ -93,7 +87,8 @@ export function variablesOf(entries: readonly string[]): Record<string, string> 
   )
 }
 
-function parse<Schema extends v.GenericSchema>(
+/** Throws `ConfigError`. */
+export function parse<Schema extends v.GenericSchema>(
   subject: string,
   text: string,
   schema: Schema,

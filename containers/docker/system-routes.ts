@@ -1,10 +1,11 @@
-// The routes that describe the engine and its images. No image is stored or pulled, and there are no volumes.
+// The routes that describe the engine and its images. No image is stored or pulled.
 import { availableParallelism, totalmem } from 'node:os'
 import type { FastifyInstance } from 'fastify'
 import { KafketteError } from '../../src/base/errors.ts'
 import type { Engine } from '../engine/engine.ts'
 import { mayBeKafkaImage } from '../images/identify.ts'
 import { idOfName } from './container-json.ts'
+import { reads } from './parameters.ts'
 import { parameter } from './requests.ts'
 
 export const API_VERSION = '1.47'
@@ -33,6 +34,7 @@ export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
     NCPU: availableParallelism(),
     MemTotal: totalmem(),
     Containers: engine.containers.length,
+    SystemTime: new Date().toISOString(),
     IndexServerAddress: 'localhost',
     Labels: [],
     Runtimes: {},
@@ -54,7 +56,7 @@ export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
       Config: {},
     }
   })
-  app.post('/images/create', (request) => {
+  app.post('/images/create', reads(['fromImage', 'tag'], null), (request) => {
     const name = [parameter(request, 'fromImage'), parameter(request, 'tag')]
       .filter(Boolean)
       .join(':')
@@ -64,6 +66,4 @@ export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
 
   app.get('/images/json', () => [])
   app.post('/images/prune', () => ({ ImagesDeleted: [], SpaceReclaimed: 0 }))
-  app.get('/volumes', () => ({ Volumes: [], Warnings: [] }))
-  app.post('/volumes/prune', () => ({ VolumesDeleted: [], SpaceReclaimed: 0 }))
 }

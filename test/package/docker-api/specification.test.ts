@@ -70,16 +70,23 @@ async function callSystemRoutes(client: CheckingClient): Promise<void> {
   await client.call(404, 'GET /images/{postgres}/json')
   await client.call(200, 'POST /images/create?fromImage=apache/kafka&tag=4.1.0')
   await client.call(200, 'POST /images/prune')
+  await client.call(200, 'GET /events?until=1')
+
+  await client.call(201, 'POST /volumes/create', { Name: 'data' })
+  await client.call(200, 'GET /volumes/{data}')
+  await client.call(204, 'DELETE /volumes/{data}')
+  await client.call(404, 'GET /volumes/{data}')
   await client.call(200, 'POST /volumes/prune')
 }
 
 async function createContainer(client: CheckingClient): Promise<void> {
   const definition = {
     Image: IMAGE,
-    HostConfig: { PortBindings: { '9092/tcp': [{ HostPort: '' }] } },
+    HostConfig: { Binds: ['data:/data'], PortBindings: { '9092/tcp': [{ HostPort: '' }] } },
     Healthcheck: { Test: ['CMD', 'true'] },
   }
-  await client.call(201, 'POST /containers/create?name=broker', definition)
+  await client.call(201, 'POST /containers/create?name=first', definition)
+  await client.call(204, 'POST /containers/{first}/rename?name=broker')
   await client.call(409, 'POST /containers/create?name=broker', definition)
   await client.call(400, 'POST /containers/create', { Image: 1 })
   await client.call(200, 'GET /containers/{broker}/json')

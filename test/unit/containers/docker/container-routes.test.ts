@@ -70,7 +70,7 @@ it.each([
   ['running', '', 143],
   ['exited', '', 137],
   ['exited', '?condition=next-exit', 143],
-  ['created', '?condition=removed', 143],
+  ['created', '?condition=next-exit', 143],
 ])(
   'waits for a %s container "%s", and reports the exit code %i',
   async (status, query, StatusCode) => {
@@ -177,7 +177,7 @@ describe('filters', () => {
   })
 
   it.each([
-    [{ before: ['kafka'] }, 'does not support the filter "before"'],
+    [{ isolation: ['hyperv'] }, 'does not support the filter "isolation"'],
     [{ toString: ['kafka'] }, 'does not support the filter "toString"'],
     [{ name: 'kafka' }, 'Invalid filters: name must be'],
   ])('are rejected if they are %j', async (filters, text) => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import {
   containerOptionsOf,
   CREATE_REQUEST,
-  warningsOf,
+  valueWarningsOf,
 } from '../../../../containers/docker/create-request.ts'
 
 const SECOND_NS = 1e9
@@ -65,8 +65,8 @@ describe('the published ports', () => {
 
   it.each([
     [{}, []],
-    [{ PublishAllPorts: true }, ['any:8081']],
-    [{ PublishAllPorts: true, PortBindings: { '8081/tcp': on('80') } }, ['80:8081']],
+    [{ PublishAllPorts: true }, ['any:9092', 'any:8081']],
+    [{ PublishAllPorts: true, PortBindings: { '8081/tcp': on('80') } }, ['any:9092', '80:8081']],
     [{ PortBindings: { 9092: null } }, ['any:9092']],
     [{ PortBindings: { '9092/TCP': on('', '0', '65535', '65535') } }, ['any:9092', '65535:9092']],
     [{ PortBindings: { '9092/udp': on('80') } }, []],
@@ -75,7 +75,7 @@ describe('the published ports', () => {
     expect(portsOf(config)).toEqual(ports)
   })
 
-  it.each(['65536', '80-90', '-1'])('cannot include %s', (port) => {
+  it.each(['65536', 'http', '-1'])('cannot include %s', (port) => {
     expect(() => portsOf({ PortBindings: { '9092/tcp': on(port) } })).toThrow(`found "${port}"`)
   })
 })
@@ -112,7 +112,7 @@ describe('a health check', () => {
   })
 })
 
-it('mounts a path of this machine, warns of an empty volume, and ignores a tmpfs', () => {
+it('mounts a path of this machine and a volume, and warns of a tmpfs', () => {
   const path = resolve('config')
   const HostConfig = {
     Binds: [`${path}:/config:ro`, 'data:/data'],
@@ -124,24 +124,22 @@ it('mounts a path of this machine, warns of an empty volume, and ignores a tmpfs
 
   expect(Object.fromEntries(optionsOf({ HostConfig }).spec.files.mounts)).toEqual({
     '/config': { path },
-    '/data': {},
+    '/data': { volume: 'data' },
     '/relative': { path },
   })
-  expect(warningsOf(requestOf({ HostConfig }))).toEqual([
-    expect.stringContaining('the volume at /data is empty'),
+  expect(valueWarningsOf(requestOf({ HostConfig }))).toEqual([
+    expect.stringContaining('ignoring the tmpfs mount at /tmp'),
   ])
 })
 
 it.each([
-  [{ User: 'root', AttachStdout: true, StopTimeout: 5 }, null],
-  [
-    { HostConfig: { Memory: 0, RestartPolicy: { Name: 'no', MaximumRetryCount: 0 }, Dns: [] } },
-    null,
-  ],
-  [{ User: 'app', HostConfig: { Memory: 1 } }, 'User, Memory'],
-  [{ HostConfig: { RestartPolicy: { Name: 'always' } } }, 'RestartPolicy'],
-])('warns that of %j it ignores %s', (fields, ignored) => {
-  expect(warningsOf(requestOf(fields))).toEqual(
-    ignored === null ? [] : [`ignoring ${ignored}: there is no container runtime`],
+  [{ StopSignal: 'SIGKILL' }, []],
+  [{ StopSignal: 'SIGQUIT' }, ['StopSignal SIGQUIT']],
+  [{ HostConfig: { PortBindings: { '53/udp': [] } } }, ['the port 53/udp']],
+  [{ HostConfig: { PortBindings: { 1: [{ HostIp: '0.0.0.0' }, { HostIp: '::' }] } } }, []],
+  [{ HostConfig: { PortBindings: { 1: [{ HostIp: '192.0.2.9' }] } } }, ['HostIp 192.0.2.9']],
+])('warns that of %j it ignores %j', (fields, ignored) => {
+  expect(valueWarningsOf(requestOf(fields))).toEqual(
+    ignored.map((text) => expect.stringContaining(`ignoring ${text}: `)),
   )
 })

@@ -20,7 +20,7 @@ it('rejects other images and routes by name, and remembers the images', async ()
   const exporter = await call('POST /containers/create', { Image: 'danielqsj/kafka-exporter' })
   await call('POST /images/create?fromImage=redis&tag=7')
   await call('POST /build?t=shop')
-  const route = await call('GET /events')
+  const route = await call('GET /swarm')
 
   expect(created).toMatchObject({
     status: 404,
@@ -29,7 +29,7 @@ it('rejects other images and routes by name, and remembers the images', async ()
   expect(exporter.status).toBe(404)
   expect(route).toMatchObject({
     status: 501,
-    json: { message: expect.stringContaining('GET /events') },
+    json: { message: expect.stringContaining('GET /swarm') },
   })
   expect([...engine.rejections].map((text) => text.split(': ')[0])).toEqual([
     'postgres:16',
@@ -103,10 +103,7 @@ it('keeps uploads and writes inside the container, and reports what it ignores',
   expect(await exec('tools', 'cat /host/secret.txt')).toMatchObject({ exitCode: 125 })
   expect(readFileSync(join(folder, 'mounted.txt'), 'utf8')).toBe('mine')
   expect(['new.txt', 'linked.txt'].filter((name) => existsSync(join(folder, name)))).toEqual([])
-  expect(printed.slice(0, 2)).toEqual([
-    expect.stringContaining('ignoring Memory'),
-    expect.stringContaining('volume at /data'),
-  ])
+  expect(printed[0]).toContain('ignoring Memory')
 
   const inflated = await call(
     'PUT /containers/tools/archive?path=/',
@@ -143,14 +140,14 @@ describe('an archive', () => {
     expect(Buffer.from(entries[1]!.data!).toString()).toBe('a')
   })
 
-  it('must not have a hard link, and a missing file is not found', async () => {
+  it('must not have a pipe, and a missing file is not found', async () => {
     const { call } = await createTools()
-    const link = { header: { name: 'link', size: 0, type: 'link', linkname: 'a' } } as const
+    const link = { header: { name: 'link', size: 0, type: 'fifo' } } as const
 
     expect(await call('PUT /containers/tools/archive?path=/', await packTar([link]))).toMatchObject(
       {
         status: 400,
-        json: { message: expect.stringContaining('link is a link, not a file') },
+        json: { message: expect.stringContaining('link is a fifo, not a file') },
       },
     )
     expect((await call('GET /containers/tools/archive?path=/link')).status).toBe(404)

@@ -94,7 +94,7 @@ describe('the log', () => {
     ['stdout=1&stderr=1&tail=all', 'a b c'],
     ['stdout=1&stderr=1&since=2', 'b c'],
     ['stdout=1&stderr=1&until=2', 'a b'],
-    ['stderr=1&timestamps=1', '1970-01-01T00:00:02.000Z b'],
+    ['stderr=1&timestamps=1', '1970-01-01T00:00:02.000000000Z b'],
   ])('with %s has "%s"', async (query, lines) => {
     const { call, log } = await startTools()
     {
@@ -147,8 +147,24 @@ describe('the log', () => {
   })
 })
 
-it("rejects input for a container's command", async () => {
-  const { call } = await startTools()
+describe("the input of a container's command", () => {
+  it('cannot be attached to a shell', async () => {
+    const { call } = await startOfflineDocker()
+    await call('POST /containers/create?name=tools', { Image: IMAGE, Cmd: ['bash'] })
 
-  expect((await call('POST /containers/tools/attach?stdin=1&stream=1')).status).toBe(501)
+    expect((await call('POST /containers/tools/attach?stdin=1&stream=1')).status).toBe(501)
+  })
+
+  it('fails the command only when data arrives', async () => {
+    const { connect, engine } = await startTools(false)
+    const headers = 'Host: docker\r\nConnection: Upgrade\r\nUpgrade: tcp'
+    const socket = connect()
+    socket.write(`POST /containers/tools/attach?stdin=1&stream=1 HTTP/1.1\r\n${headers}\r\n\r\n`)
+    expect(String(await once(socket, 'data'))).toContain('101 UPGRADED')
+    expect(engine.rejections.size).toBe(0)
+
+    socket.write('record\n')
+
+    await expect.poll(() => [...engine.rejections].join()).toContain('no standard input')
+  })
 })
