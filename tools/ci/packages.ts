@@ -45,6 +45,12 @@ export const CONDA_ENVIRONMENTS: Readonly<Record<string, CondaEnvironment>> = {
   'shell-tools': { packages: 'jq=1.8.2 gawk=5', program: 'jq', acceptsSystemProgram: false },
   // Debian's package also installs the engine.
   'docker-client': { packages: 'docker-cli', program: 'docker', acceptsSystemProgram: true },
+  // Debian's is Compose 1, which is not a plugin of the client.
+  'docker-compose': {
+    packages: 'docker-compose=5',
+    program: 'docker-compose',
+    acceptsSystemProgram: false,
+  },
 }
 
 /** Has a directory for each conda environment, and one for Python's. */

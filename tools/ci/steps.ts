@@ -39,7 +39,8 @@ const PROGRAMS = `${NPM_RUN} test:catalogue -- --project programs`
 const CHAOS = 'npx vitest run --mode chaos'
 const COMPARISONS = `${KEEP_RECORDINGS} SHELL_TOOLS=${CACHE}/shell-tools/bin ${PYTHON_PATH} ${suite('comparison')}`
 const PACKAGE = `TMPDIR=$CI_RUN_DIRECTORY/tmp ${suite('package')}`
-const LANGUAGES = `${PYTHON_PATH}:${CACHE}/go/bin:${CACHE}/docker-client/bin:${CACHE}/gradle/bin ${suite('package')} --mode languages`
+const LANGUAGES_PATH = `PATH=${CACHE}/docker-compose/bin:${CACHE}/python/bin:$PATH:${CACHE}/go/bin:${CACHE}/docker-client/bin:${CACHE}/gradle/bin`
+const LANGUAGES = `${LANGUAGES_PATH} ${suite('package')} --mode languages`
 const DASHBOARD = `${suite('package')} --mode dashboard`
 const CONNECTORS = suite('connectors')
 const PLATFORMS = `PATH=$PATH:${CACHE}/powershell/bin ${suite('platforms')}`
@@ -117,7 +118,7 @@ export const PIPELINE: Pipeline = {
       step(
         'languages:rest',
         'paired',
-        [...COMPILERS, 'docker-client', 'gradle'],
+        [...COMPILERS, 'docker-client', 'docker-compose', 'gradle'],
         `${LANGUAGES} ${REST}`,
       ),
       step('dashboard:rest', 'timed', TARBALL_AND_MORE, `${DASHBOARD} ${REST}`),
