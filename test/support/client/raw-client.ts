@@ -6,7 +6,8 @@ import type { Address } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 
-const TIMEOUT_MS = 10_000
+/** Only names a request that hangs, before its test times out. A busy machine may need many seconds. */
+const TIMEOUT_MS = 50_000
 
 /** Sends one request over a new TCP connection. */
 export function ask<Req, Res>(
