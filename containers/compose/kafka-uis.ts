@@ -62,13 +62,17 @@ export interface KafkaUi extends Pick<Skipped, 'service' | 'notes'> {
   readonly isRestricted: boolean
 }
 
+interface Candidates extends Pick<ProjectPlan, 'clusters'> {
+  readonly skipped: readonly Pick<Skipped, 'service' | 'notes'>[]
+}
+
 export function isKafkaUi(image: string): boolean {
   const name = repositoryOf(image)
   return OTHER_UI.test(name) || PRODUCTS.some((product) => product.image.test(name))
 }
 
 /** The selected UIs that publish a port. */
-export function findKafkaUis({ skipped, clusters }: ProjectPlan): readonly KafkaUi[] {
+export function findKafkaUis({ skipped, clusters }: Candidates): readonly KafkaUi[] {
   const candidates = clusters.filter(({ brokers }) => brokers.length > 0)
   const [first] = candidates
 

@@ -166,10 +166,7 @@ function findMounts(
       throw new ConfigError(`services.${name}.${kind}: "${key}" is not defined under "${kind}"`)
     }),
   )
-  return [
-    ...volumes.map(([target, path]) => [target, path === null ? {} : { path }] as const),
-    ...references,
-  ]
+  return [...volumes, ...references]
 }
 
 function findNames(

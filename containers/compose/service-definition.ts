@@ -4,6 +4,7 @@ import { posix, resolve } from 'node:path'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { ComposeField } from './field.ts'
 import { Replacement } from './merge.ts'
+import type { FileSource } from '../model/container-files.ts'
 import type { PortRange } from '../model/ports.ts'
 
 /** A service after merging. Host paths are absolute. */
@@ -19,8 +20,8 @@ export interface ServiceDefinition {
   readonly healthcheck?: { readonly test?: readonly string[] }
   readonly working_dir?: string
   readonly ports?: readonly PortRange[]
-  /** Host paths by container path. Null is a volume that exists only in a container engine. */
-  readonly volumes?: Readonly<Record<string, string | null>>
+  /** By container path. */
+  readonly volumes?: Readonly<Record<string, FileSource>>
   /** Top-level names by container path. */
   readonly configs?: Readonly<Record<string, string>>
   readonly secrets?: Readonly<Record<string, string>>
@@ -200,18 +201,30 @@ function healthCommand(field: ComposeField): Replacement {
   return new Replacement(kind === 'CMD-SHELL' ? ['sh', '-c', words.join(' ')] : words)
 }
 
-function parseVolume(item: ComposeField, directory: string): [string, string | null] {
+/** A later file replaces the mount at a path. */
+function parseVolume(item: ComposeField, directory: string): [string, Replacement] {
+  const mount = (
+    target: string,
+    source: string | undefined,
+    isBind: boolean,
+  ): [string, Replacement] => {
+    const found: FileSource = isBind
+      ? { path: hostPath(source ?? '', directory) }
+      : { volume: source }
+    return [posix.resolve('/', target), new Replacement(found)]
+  }
+
   if (item.isMapping) {
     const isBind = item.get('type').optionalText() === 'bind'
-    const source = isBind ? hostPath(item.get('source').text(), directory) : null
-    return [posix.resolve('/', item.get('target').text()), source]
+    const source = isBind ? item.get('source').text() : item.get('source').optionalText()
+    return mount(item.get('target').text(), source, isBind)
   }
   // The colon of a Windows drive does not separate the parts.
   const drive = /^[a-z]:(?=[/\\][^:]*:[/\\])/i.exec(item.text())?.[0] ?? ''
   const [rest = '', target] = item.text().slice(drive.length).split(':')
   const source = drive + rest
-  const isBind = target !== undefined && /^([./~\\]|[a-z]:)/i.test(source)
-  return [posix.resolve('/', target ?? source), isBind ? hostPath(source, directory) : null]
+  if (target === undefined) return mount(source, undefined, false)
+  return mount(target, source, /^([./~\\]|[a-z]:)/i.test(source))
 }
 
 function fileReferences(field: ComposeField, directory: string): unknown {

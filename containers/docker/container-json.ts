@@ -30,13 +30,13 @@ export function inspectContainer(container: Container): object {
     Args: args,
     Image: `sha256:${idOfName(spec.image ?? '')}`,
     Platform: 'linux',
-    RestartCount: 0,
+    RestartCount: container.restartCount,
     Mounts: mountsOf(container),
     State: {
       Status: container.status,
       Running: container.isRunning,
       Paused: container.status === 'paused',
-      Restarting: false,
+      Restarting: container.status === 'restarting',
       OOMKilled: false,
       Dead: false,
       // A client must not signal a process of this machine.
@@ -98,6 +98,7 @@ export function summarizeContainer(container: Container): object {
 function describeStatus({ status, exitCode, startedAt, health }: Container): string {
   if (startedAt === null) return 'Created'
   if (status === 'exited') return `Exited (${exitCode})`
+  if (status === 'restarting') return `Restarting (${exitCode})`
 
   const seconds = Math.round((Date.now() - startedAt.getTime()) / 1000)
   const detail = status === 'paused' ? 'Paused' : health
@@ -111,7 +112,8 @@ export function exposedPorts({ spec, options }: Container): string[] {
 
 function mountsOf({ spec }: Container): object[] {
   return [...spec.files.mounts].flatMap(([Destination, { path, volume }]) => {
-    if (path !== undefined) return { Type: 'bind', Source: path, Destination, RW: false }
+    if (path !== undefined && volume === undefined)
+      return { Type: 'bind', Source: path, Destination, RW: false }
     return volume === undefined
       ? []
       : { Type: 'volume', Name: volume, Source: '', Destination, Driver: 'local', RW: true }

@@ -9,7 +9,7 @@ import { plainSpec } from '../model/container-spec.ts'
 import type { PortRange } from '../model/ports.ts'
 import { isLocalHost } from '../network/local-hosts.ts'
 import { exposedPortsOf } from './image-contents.ts'
-import { aliasesOf, ENDPOINT, FLAG, LABELS, TEXT, TEXTS, variablesOf } from './requests.ts'
+import { aliasesOf, ENDPOINT, FLAG, LABELS, linksOf, TEXT, TEXTS, variablesOf } from './requests.ts'
 import { isStopSignal } from './signals.ts'
 import { volumeDefinition } from './volume-routes.ts'
 
@@ -29,6 +29,7 @@ const DEFAULT_HEALTH_MS = 30_000
 const DEFAULT_RETRIES = 3
 const LARGEST_PORT = 65_535
 const MOUNT_TYPES = ['bind', 'volume']
+const RESTART_POLICIES = ['', 'no', 'on-failure', 'always', 'unless-stopped'] as const
 const NAME = /^[a-zA-Z0-9][\w.-]+$/
 /** A Windows path has a colon of its own. */
 const BIND = /^((?:[a-z]:)?[^:]+):([^:]+)(?::.*)?$/i
@@ -50,6 +51,11 @@ const HOST_CONFIG = v.object({
   NetworkMode: TEXT,
   ExtraHosts: TEXTS,
   AutoRemove: FLAG,
+  Links: TEXTS,
+  RestartPolicy: v.nullish(
+    v.object({ Name: v.nullish(v.picklist(RESTART_POLICIES), ''), MaximumRetryCount: NUMBER }),
+    {},
+  ),
 })
 
 export const CREATE_REQUEST = v.object({
@@ -101,13 +107,14 @@ export function containerOptionsOf(
 
   const endpoints = Object.entries(request.NetworkingConfig.EndpointsConfig)
   const references = [host.NetworkMode, ...endpoints.map(([reference]) => reference)]
-  const joined = references.filter((each) => each !== '' && each !== 'default')
+  const joined = references.filter((each) => !/^(default$|container:|$)/.test(each))
   const named = request.NetworkDisabled ? ['none'] : joined.map(networkOf)
   const usesHostNetwork = named.includes('host')
   const startup = { entrypoint: entrypoint.length > 0 ? entrypoint.filter(Boolean) : null, command }
   const [form, ...test] = request.Healthcheck.Test
   const healthCheck = form === 'CMD-SHELL' ? ['sh', '-c', ...test] : test
   const { mounts, volumes } = mountsOf(request)
+  const { Name: policy, MaximumRetryCount: maxRetries } = host.RestartPolicy
 
   return {
     spec: plainSpec({
@@ -124,6 +131,9 @@ export function containerOptionsOf(
       files: new ContainerFiles(mounts, request.WorkingDir),
     }),
     networks: named.length > 0 ? named : [BRIDGE],
+    networkOwner: /^container:(.*)/s.exec(host.NetworkMode)?.[1],
+    links: linksOf([...host.Links, ...endpoints.flatMap(([, { Links }]) => Links)]),
+    restartPolicy: policy === '' || policy === 'no' ? undefined : { name: policy, maxRetries },
     labels: request.Labels,
     hasTerminal: request.Tty,
     removesOnExit: host.AutoRemove,

@@ -7,7 +7,7 @@ import type { Engine } from '../engine/engine.ts'
 import { idOfName } from './container-json.ts'
 import { labelFilters, matcherOf, nameFilter, untilFilter, type Filters } from './filters.ts'
 import { reads, warningsOf } from './parameters.ts'
-import { aliasesOf, bodyOf, ENDPOINT, isTrue, LABELS, parameter } from './requests.ts'
+import { aliasesOf, bodyOf, ENDPOINT, isTrue, LABELS, linksOf, parameter } from './requests.ts'
 
 const PREDEFINED = [BRIDGE, 'host', 'none']
 const SHORT_ID_LENGTH = 12
@@ -97,7 +97,8 @@ export function addNetworkRoutes(app: FastifyInstance, engine: Engine, networks:
       if (container.isRunning)
         throw new KafketteError('UNSUPPORTED', `Kafkette cannot ${action} a running container`)
 
-      if (action === 'connect') container.join(name, aliasesOf(body.EndpointConfig))
+      const endpoint = body.EndpointConfig
+      if (action === 'connect') container.join(name, aliasesOf(endpoint), linksOf(endpoint.Links))
       else container.networks.delete(name)
       return reply.send()
     })

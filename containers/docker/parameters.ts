@@ -32,7 +32,7 @@ export const HARMLESS: Readonly<Record<string, string>> = {
     'GlobalIPv6Address GlobalIPv6PrefixLen CheckDuplicate containers.Container containers.Detach ' +
     'containerId execId networkId exec.hijack exec.stdin',
   'This value is the default':
-    'RestartPolicy.Name=no MemorySwap=-1 MemorySwappiness=-1 PidsLimit=-1 Isolation=default ' +
+    'MemorySwap=-1 MemorySwappiness=-1 PidsLimit=-1 Isolation=default ' +
     'networks.Driver=bridge IPAM.Driver=default EnableIPv4=true volumes.Driver=local ' +
     'VolumeDriver=local DriverConfig.Name=local',
 }

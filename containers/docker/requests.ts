@@ -1,5 +1,6 @@
 // Reads the parameters and bodies of the Docker API's requests.
 import type { IncomingMessage } from 'node:http'
+import { posix } from 'node:path'
 import type { Duplex } from 'node:stream'
 import type { FastifyRequest } from 'fastify'
 import * as v from 'valibot'
@@ -14,6 +15,7 @@ export const LABELS = v.nullish(v.record(v.string(), v.string()), {})
 export const ENDPOINT = v.nullish(
   v.object({
     Aliases: TEXTS,
+    Links: TEXTS,
     IPAMConfig: v.nullish(v.object({ IPv4Address: TEXT }), {}),
   }),
   {},
@@ -77,6 +79,15 @@ export function jsonOf(request: FastifyRequest): object {
 /** The names and the fixed address under which an endpoint's container is reached. */
 export function aliasesOf({ Aliases, IPAMConfig }: v.InferOutput<typeof ENDPOINT>): string[] {
   return [...Aliases, IPAMConfig.IPv4Address].filter(Boolean)
+}
+
+/** Reads `CONTAINER` or `CONTAINER:ALIAS`, where each name may be a path. */
+export function linksOf(links: readonly string[]): Map<string, string> {
+  const entries = links.map((link) => {
+    const [name = '', alias = name] = link.split(':').map((part) => posix.basename(part))
+    return [alias.toLowerCase(), name] as const
+  })
+  return new Map(entries)
 }
 
 /** Reads a list of `NAME=value`. */

@@ -1,9 +1,7 @@
 // The routes that describe the engine and its images. No image is stored or pulled.
 import { availableParallelism, totalmem } from 'node:os'
 import type { FastifyInstance } from 'fastify'
-import { KafketteError } from '../../src/base/errors.ts'
 import type { Engine } from '../engine/engine.ts'
-import { mayBeKafkaImage } from '../images/identify.ts'
 import { idOfName } from './container-json.ts'
 import { reads } from './parameters.ts'
 import { parameter } from './requests.ts'
@@ -40,11 +38,10 @@ export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
     Runtimes: {},
   }))
 
-  // The name of an image may contain slashes.
+  // Every image exists, because only its command shows whether a container can run. A name may contain slashes.
   app.get('/images/*', (request, reply) => {
     const [, name] = /^(.+)\/json$/.exec(parameter(request, '*')) ?? []
     if (name === undefined) return reply.callNotFound()
-    if (!mayBeKafkaImage(name)) throw new KafketteError('NOT_FOUND', `No such image: ${name}`)
 
     const id = `sha256:${idOfName(name)}`
     return {
@@ -60,7 +57,6 @@ export function addSystemRoutes(app: FastifyInstance, engine: Engine): void {
     const name = [parameter(request, 'fromImage'), parameter(request, 'tag')]
       .filter(Boolean)
       .join(':')
-    if (!mayBeKafkaImage(name)) throw engine.rejectImage(name)
     return { status: `Status: Image is up to date for ${name}` }
   })
 

@@ -93,7 +93,8 @@ function sharedNetworks(a: Container, b: Container): string[] {
 
 function namesFor(own: Container, other: Container): readonly string[] {
   const hasDns = own === other || sharedNetworks(own, other).some((name) => name !== BRIDGE)
-  const links = [...(own.options.links ?? [])]
-  const aliases = links.flatMap(([alias, name]) => (name === other.spec.name ? alias : []))
+  const aliases = [...own.links].flatMap(([alias, name]) =>
+    [other.spec.name, other.id].includes(name) ? alias : [],
+  )
   return [...(hasDns ? other.spec.names : [other.address]), ...aliases]
 }

@@ -60,6 +60,7 @@ export async function runProcess(
   })
   const calls = new ProgramCalls({ service: spec, servers, report })
   const [files, programs] = await Promise.all([container.files(), context.options.programs()])
+  await files.exchangeVolumes()
   await files.upload(SOCKET_TABLE, Buffer.from(socketTable(container, servers)))
 
   let hasLaunched = false
@@ -89,11 +90,13 @@ export async function runProcess(
       const awaited = container.isService && launch !== undefined && takeMissedMount(spec, files)
       fileWaits = awaited === false ? 0 : fileWaits + 1
       if (fileWaits === MAX_FILE_WAITS)
-        shell.stop(`it waits for ${awaited}, but containers cannot share files through a mount`)
+        shell.stop(`it waits for ${awaited}, but no container can write to a bind mount`)
 
+      await files.exchangeVolumes()
       const realMs = delayMs <= POLLING_SLEEP_MS ? Math.min(delayMs, MAX_POLL_MS) : delayMs
       await delay(realMs, undefined, { signal: shell.signal }).catch(() => undefined)
       await container.lifecycle.leaves('paused')
+      await files.exchangeVolumes()
     },
     warn: (text) => {
       const line = `warning: ${printable(locate(shell.at, text))}`
@@ -117,6 +120,7 @@ export async function runProcess(
     })
     .finally(() => signal.removeEventListener('abort', abort))
   if (signal.aborted) return { kind: 'aborted' }
+  await files.exchangeVolumes()
   if (outcome.kind === 'exited') write(outcome)
 
   const reason = findGap(outcome, shell.skippedProgram)
@@ -134,9 +138,12 @@ function findGap(outcome: ShellOutcome, skippedProgram: string | null): string |
   return skippedProgram === null ? null : `its result is unknown without ${skippedProgram}`
 }
 
-/** Returns a path in a mount that the script has missed since the last call, or false. */
+/** Returns a path in a bind mount that the script has missed since the last call, or false. */
 function takeMissedMount({ files }: ContainerSpec, { missed }: ScriptFiles): string | false {
-  const found = [...missed].find((path) => files.mountOf(path) !== null)
+  const found = [...missed].find((path) => {
+    const mount = files.mountOf(path)
+    return mount !== null && mount.volume === undefined
+  })
   missed.clear()
   return found ?? false
 }

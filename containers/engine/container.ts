@@ -52,7 +52,7 @@ export interface ContainerOptions {
   readonly log?: ContainerLog
   readonly hasTerminal?: boolean
   readonly removesOnExit?: boolean
-  /** The containers that it reaches under another name, by that alias in lower case. */
+  /** The name or ID of each container that it reaches under an alias, by that alias in lower case. */
   readonly links?: ReadonlyMap<string, string>
   /** The container whose address, names and ports it shares. */
   readonly networkOwner?: string
@@ -81,6 +81,7 @@ export class Container {
   /** An IP address that only the other containers can use. */
   readonly address: string
   readonly networks: Set<string>
+  readonly links: Map<string, string>
   /** The SCRAM users that its scripts have added for the first start of a node. */
   readonly users: ScramUser[] = []
   /** The address to which socat forwards each of its ports. */
@@ -120,6 +121,7 @@ export class Container {
     this.log = options.log ?? new ContainerLog()
     this.address = address
     this.networks = new Set(options.networks)
+    this.links = new Map(options.links)
     this.spec = { ...spec, name, hostname, names: [...new Set(names)] }
     this.#starter = starter
   }
@@ -217,9 +219,14 @@ export class Container {
   }
 
   /** The aliases apply from its next start. */
-  join(network: string, aliases: readonly string[]): void {
+  join(
+    network: string,
+    aliases: readonly string[],
+    links: ContainerOptions['links'] = new Map(),
+  ): void {
     const names = new Set([...this.spec.names, ...aliases.map((alias) => alias.toLowerCase())])
     this.networks.add(network)
+    for (const [alias, name] of links) this.links.set(alias, name)
     this.spec = { ...this.spec, names: [...names] }
   }
 

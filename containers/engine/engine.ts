@@ -6,6 +6,7 @@ import { isKnownImage } from '../images/identify.ts'
 import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
 import { plainSpec } from '../model/container-spec.ts'
 import { UnsupportedCall, type Destination } from '../model/program.ts'
+import { withVolumesIn } from '../model/volume-directories.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { superUserOf, type RunningProject } from '../servers/running-project.ts'
 import { ContainerEvents } from './container-events.ts'
@@ -14,13 +15,13 @@ import { PROJECT_LABEL, SERVICE_LABEL } from '../model/docker-conventions.ts'
 import { BRIDGE, Container, type ContainerOptions, type Starter } from './container.ts'
 import { explainRejection, roleOf } from './container-role.ts'
 import { EngineContext } from './engine-context.ts'
+import { skipUi } from './kafka-ui.ts'
 import { MainProcess } from './main-process.ts'
 import { directoryOf, logReadyLines } from './server-launch.ts'
 
 const MODULE_PORTS = [9092, 9093]
 const ALREADY_RUNNING =
   '. "kafkette compose" has started this service; if the command starts Compose itself, use "kafkette containers -- COMMAND"'
-const SKIPPED_UI = 'warning: skipping this Kafka UI, so nothing listens on its ports'
 
 export class Engine extends EngineContext {
   /** The number of containers that tests have created. */
@@ -72,8 +73,9 @@ export class Engine extends EngineContext {
 
     for (const name of spec.files.volumes) this.volumes.create(name)
     this.createdCount += 1
-    return this.#add(options, (container, signal) =>
-      role === 'ui' ? this.#skipUi(container) : new MainProcess(container, this, signal).start(),
+    const mounted = { ...options, spec: withVolumesIn(this.volumes.directory, spec) }
+    return this.#add(mounted, (container, signal) =>
+      role === 'ui' ? skipUi(container, this) : new MainProcess(container, this, signal).start(),
     )
   }
 
@@ -162,15 +164,6 @@ export class Engine extends EngineContext {
     container.onChange = (action) => this.events.record(container, action)
     if (options.removesOnExit === true) void this.#removeOnExit(container)
     return container
-  }
-
-  /** As under `kafkette compose`, a UI must not keep the other services from starting. */
-  #skipUi(container: Container): ReturnType<Starter> {
-    container.log.write('stderr', `kafkette: ${SKIPPED_UI}\n`)
-    this.tell(container, SKIPPED_UI)
-    if (container.options.health !== undefined) container.health = 'healthy'
-    container.lifecycle.enter('running')
-    return Promise.resolve(() => Promise.resolve())
   }
 
   async #removeOnExit(container: Container): Promise<void> {

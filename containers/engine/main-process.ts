@@ -18,7 +18,7 @@ import type { ProcessResult } from './container-shell.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 import { watchHealth } from './exec.ts'
-import { publishPorts } from './published-ports.ts'
+import { destinationOf, publishPorts } from './published-ports.ts'
 import { launchServers, logReadyLines } from './server-launch.ts'
 import { ZooKeeper } from './zookeeper.ts'
 
@@ -41,7 +41,9 @@ export class MainProcess {
   /** A `Starter`. Rejects if a published port is in use. */
   async start(): Promise<() => Promise<void>> {
     const container = this.#container
-    const forwarder = await publishPorts(container, this.#context)
+    const forwarder = await publishPorts(container, (port) =>
+      destinationOf(container, this.#context, port),
+    )
     const { health } = container.options
     if (health !== undefined) void watchHealth(container, this.#context, health)
 

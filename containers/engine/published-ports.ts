@@ -11,14 +11,14 @@ import type { EngineContext } from './engine-context.ts'
  */
 export async function publishPorts(
   container: Container,
-  context: EngineContext,
+  loopbackPortOf: (port: number) => Promise<number>,
 ): Promise<PortForwarder> {
   const forwarder = new PortForwarder()
   const ports = []
   try {
     for (const port of container.spec.ports) {
       const published = port.published ?? (await findFreePort())
-      const to = (): Promise<number> => destinationOf(container, context, port.target)
+      const to = (): Promise<number> => loopbackPortOf(port.target)
       await forwarder.listen({ service: container.spec.name, host: LOOPBACK, port: published, to })
       ports.push({ ...port, published })
     }
@@ -33,7 +33,7 @@ export async function publishPorts(
 }
 
 /** Socat reaches only the servers of other containers, and never this machine or its network. */
-async function destinationOf(
+export async function destinationOf(
   own: Container,
   context: EngineContext,
   ownPort: number,

@@ -1,11 +1,12 @@
-// The named volumes of one command. A volume keeps the log directories that lie in it.
+// The named volumes of one command. A volume keeps the files and log directories that lie in it.
 import { join } from 'node:path'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory } from '../../src/real/data-directory.ts'
+import { directoryOfVolume } from '../model/volume-directories.ts'
 import type { Container } from './container.ts'
 
-/** Docker's rule, which also makes the name safe as that of a directory. */
-const NAME = /^[a-zA-Z0-9][\w.-]{1,254}$/
+/** Docker's rule, with a length that fits in the name of a directory. */
+const NAME = /^[a-zA-Z0-9][\w.-]{1,239}$/
 
 export interface Volume {
   readonly name: string
@@ -58,6 +59,6 @@ export class Volumes {
     }
 
     this.#byName.delete(name)
-    removeDirectory(join(this.directory, name))
+    removeDirectory(directoryOfVolume(this.directory, name))
   }
 }

@@ -10,14 +10,7 @@ import {
   usedProtocols,
 } from './listeners.ts'
 import { defaultsFor } from './select-release.ts'
-import type {
-  BrokerService,
-  Membership,
-  Note,
-  Properties,
-  ScramUser,
-  ImageService,
-} from './service.ts'
+import type { BrokerService, Membership, Properties, ScramUser, ImageService } from './service.ts'
 import { splitList } from './variables.ts'
 import { interBrokerUsers, zookeeperAddresses } from './zookeeper-mode.ts'
 

@@ -80,6 +80,7 @@ export class ScriptRun {
     const { name } = script.service
     const timer = setInterval(() => this.#checkTime(), CHECK_INTERVAL_MS).unref()
     const status = await this.#runCommands().finally(() => clearInterval(timer))
+    await this.#shell.files.exchangeVolumes()
     await this.#serverStart
     schedule.options.signal.throwIfAborted()
 
@@ -114,17 +115,7 @@ export class ScriptRun {
   }
 
   async #runCommands(): Promise<ScriptStatus> {
-    const { service, commands } = this.script
-    for (const [{ name }, status] of this.schedule.statuses) {
-      if (status !== 'failed' || service.dependencies.get(name) !== true) continue
-      this.report.ending = {
-        text: `it did not run, because ${name} failed`,
-        concernsSecurity: false,
-      }
-      return 'failed'
-    }
-
-    for (const command of commands) {
+    for (const command of this.script.commands) {
       const outcome = await this.#runWithRestarts(command)
       if (outcome.kind === 'idle' || (outcome.kind === 'exited' && outcome.exitCode === 0)) continue
 
@@ -176,7 +167,9 @@ export class ScriptRun {
     if (isStuck || waited.sleeps > MAX_SLEEPS) {
       return this.#shell.stop('it keeps waiting for a condition that does not become true')
     }
+    await this.#shell.files.exchangeVolumes()
     await this.#withoutDeadline(() => this.schedule.turns.wait(delayMs))
+    await this.#shell.files.exchangeVolumes()
   }
 
   async #withoutDeadline(wait: () => Promise<void>): Promise<void> {

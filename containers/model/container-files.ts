@@ -4,11 +4,11 @@ import { readLimitedText } from '../../src/real/input-file.ts'
 
 const MAX_LINKS = 40
 
-/** A path on this machine, or a file's content. A volume or an external secret has neither. */
+/** A path on this machine, or a file's content. An anonymous volume or an external secret has neither. */
 export interface FileSource {
   readonly path?: string
   readonly content?: string | Buffer
-  /** The name of a volume of the Docker API. */
+  /** Set for a named volume, whose path is a temporary directory. */
   readonly volume?: string
 }
 

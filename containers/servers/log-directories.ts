@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { LOG_DIR_NAMES } from '../../fixture/internal.ts'
 import { namedBrokerImage } from '../images/identify.ts'
 import { splitList } from '../images/variables.ts'
+import { directoryOfVolume } from '../model/volume-directories.ts'
 import { idOf } from './kafka-clusters.ts'
 import type { Server } from './servers.ts'
 
@@ -41,7 +42,7 @@ function volumePathOf(node: Server, name: string, volumeDirectory: string): stri
     node.notes.push({ level: 'warning', text })
     return null
   }
-  return join(volumeDirectory, volume, `logs-${encodeName(relativePath)}`)
+  return join(directoryOfVolume(volumeDirectory, volume), `logs-${encodeName(relativePath)}`)
 }
 
 function encodeName(name: string): string {

@@ -2,6 +2,7 @@
 import { parseRelease } from '../../fixture/internal.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { checkServer } from './check-server.ts'
+import { fillVolumes } from '../init/fill-volumes.ts'
 import { findScripts, type InitScript } from '../init/find-scripts.ts'
 import { withLaunch } from '../init/with-launch.ts'
 import { findClusters, hasRole, type KafkaCluster } from './kafka-clusters.ts'
@@ -9,6 +10,7 @@ import { moveData } from './log-directories.ts'
 import { DOCKER_HOSTS } from '../network/local-hosts.ts'
 import { loadProject, type SelectionOptions } from '../compose/project.ts'
 import type { ContainerSpec, Project } from '../model/container-spec.ts'
+import { withVolumesIn } from '../model/volume-directories.ts'
 import { NetworkPlan, type ReachableEndpoint } from '../network/network-plan.ts'
 import { LOOPBACK } from '../network/port-forwarder.ts'
 import { ServiceErrors } from './service-errors.ts'
@@ -64,7 +66,9 @@ export async function planProject(options: PlanOptions): Promise<ProjectPlan> {
   if (options.protocol !== undefined) parseRelease(options.protocol, '--protocol')
 
   const loaded = loadProject(options)
-  const services = await Promise.all(loaded.services.map(withLaunch))
+  const mounted = loaded.services.map((service) => withVolumesIn(options.scratch, service))
+  await fillVolumes(mounted)
+  const services = await Promise.all(mounted.map(withLaunch))
   return planContainers({ ...loaded, services }, options)
 }
 

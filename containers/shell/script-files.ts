@@ -4,6 +4,7 @@ import { join, posix } from 'node:path'
 import { InMemoryFs, type FsEntry } from 'just-bash/browser'
 import { ContainerFiles } from '../model/container-files.ts'
 import { receiveText } from './computed-word.ts'
+import { VolumeSync } from './volume-sync.ts'
 
 const MAX_ENTRIES = 20_000
 const MAX_FILE_BYTES = 16 * 2 ** 20
@@ -31,7 +32,9 @@ export class ScriptFiles extends InMemoryFs {
   readonly #files: ContainerFiles
   readonly #isServer: boolean
   readonly #uploaded = new Set<string>()
+  readonly #placeholders = new Set<string>()
   readonly #stop: (reason: string) => void
+  readonly #volumes: VolumeSync
   #mounted: Promise<void> | null = null
 
   /** Calls `stop` when the script needs a file whose real content is unknown. */
@@ -40,6 +43,7 @@ export class ScriptFiles extends InMemoryFs {
     this.#files = files
     this.#isServer = isServer
     this.#stop = stop
+    this.#volumes = new VolumeSync(files, this)
   }
 
   /** Lists the mounts, once. A file is read from the host when a script first uses it. */
@@ -53,6 +57,13 @@ export class ScriptFiles extends InMemoryFs {
     await this.writeFile(path, content)
     await this.chmod(path, 0o755)
     this.#uploaded.add(path)
+  }
+
+  /** Adds an empty file for a program of the image, unless the path exists. */
+  addPlaceholder(path: string): void {
+    if (this.has(path)) return
+    this.writeFileSync(path, '', undefined, { mode: 0o755 })
+    this.#placeholders.add(path)
   }
 
   /** Whether the user supplied the file, as opposed to a placeholder for a program of the image. */
@@ -72,15 +83,38 @@ export class ScriptFiles extends InMemoryFs {
     return new ContainerFiles(mounts, this.#files.workingDirectory)
   }
 
+  /** Shares its changes to named volumes, and gets those of other containers. */
+  async exchangeVolumes(): Promise<void> {
+    await this.mount()
+    // A skipped program may have been meant to complete the files.
+    if (this.#unknown.size === 0) await this.#volumes.exchange()
+  }
+
+  /** The files below a directory, by relative path, apart from those of the image and of this machine. */
+  contentsOf(directory: string): Map<string, Buffer> {
+    const prefix = posix.join(directory, '/')
+    const contents = new Map<string, Buffer>()
+    for (const [path, entry] of this['data'] as ReadonlyMap<string, FsEntry>) {
+      if (!path.startsWith(prefix) || entry.type !== 'file' || 'lazy' in entry) continue
+      const isOfImage =
+        this.#placeholders.has(path) || SYSTEM_PATH.test(path) || this.#isImageFile(path)
+      if (!isOfImage || this.isProvided(path))
+        contents.set(path.slice(prefix.length), Buffer.from(entry.content))
+    }
+    return contents
+  }
+
   async #mount(): Promise<void> {
     const { mounts } = this.#files
     const pending: (readonly [target: string, source: string])[] = []
     this.mkdirSync('/tmp')
-    for (const [target, { path, content }] of mounts) {
+    for (const [target, { path, content, volume }] of mounts) {
       if (content !== undefined) this.writeFileSync(target, content)
-      else if (path === undefined) this.mkdirSync(target, { recursive: true })
+      else if (path === undefined || volume !== undefined)
+        this.mkdirSync(target, { recursive: true })
       else pending.push([target, path])
     }
+    await this.#volumes.exchange()
 
     for (const [target, source] of pending) {
       const names = await this.#copy(target, source)
@@ -191,11 +225,9 @@ export class ScriptFiles extends InMemoryFs {
 
   /** Any other file may come from the image, or from a volume that another container fills. */
   isKnownAbsent(path: string): boolean {
-    for (let parent = path; parent !== '/'; parent = posix.dirname(parent)) {
-      const mount = this.#files.mounts.get(parent)
-      if (mount !== undefined) return mount.path !== undefined && this.#files.find(path) === null
-    }
-    return path.startsWith('/tmp/')
+    const mount = this.#files.mountOf(path)
+    if (mount === null) return path.startsWith('/tmp/')
+    return mount.path !== undefined && mount.volume === undefined && this.#files.find(path) === null
   }
 
   #entryAt(path: string): FsEntry | undefined {

@@ -442,10 +442,8 @@ export class Shell implements CallingShell {
   async #mount(): Promise<void> {
     await this.files.mount()
     // For tests such as `[ -x /opt/kafka/bin/kafka-topics.sh ]`.
-    for (const name of this.#commands.keys()) {
-      const path = posix.resolve('/usr/bin', name)
-      if (!this.files.has(path)) this.files.writeFileSync(path, '', undefined, { mode: 0o755 })
-    }
+    for (const name of this.#commands.keys())
+      this.files.addPlaceholder(posix.resolve('/usr/bin', name))
   }
 
   #findCommand(name: string): ShellCommand | undefined {

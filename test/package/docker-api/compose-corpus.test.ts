@@ -35,6 +35,8 @@ const PORT_VARIABLES = [
 ].map((name) => `${name}_PORT`)
 const PROBE = `node --no-warnings ${join(import.meta.dirname, 'support/compose-probe.ts')} request.json observation.json`
 const TIME_LIMIT_SECONDS = 150
+/** The code of `kafkette` for invalid input, and that of `docker compose` for any failure. */
+const FAILURE_CODES: Record<string, number> = { compose: 2, containers: 1 }
 
 /** Makes the `docker-compose` on the PATH the client's plugin, and fails if there is none. */
 const INSTALL_PLUGIN = `
@@ -138,7 +140,9 @@ it.each(listFiles('x-error'))('fails with the stated error on both routes for %s
   const routes = await runBothRoutes(file, sample, 'true')
 
   for (const [route, { outcome, output }] of Object.entries(routes)) {
-    expect.soft(outcome.exitCode, `kafkette ${route} printed:\n${output}\n`).toBe(1)
+    expect
+      .soft(outcome.exitCode, `kafkette ${route} printed:\n${output}\n`)
+      .toBe(FAILURE_CODES[route])
     expect.soft(output, `kafkette ${route}`).toContain(sample['x-error'])
   }
 })

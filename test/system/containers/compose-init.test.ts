@@ -56,9 +56,6 @@ it('runs the scripts of a project in order, and names those that do not finish',
     broken: scriptService(`\n${CREATE} t-guess$(python3 suffix.py)`),
     guessing: scriptService(produce('t-guess'), { depends_on: ['broken'] }),
     lost: scriptService('kafka-topics --bootstrap-server kafka:1 --create --topic t-lost'),
-    blocked: scriptService(`${CREATE} t-blocked`, {
-      depends_on: { lost: { condition: 'service_completed_successfully' } },
-    }),
     kafka: kraftService(
       await findFreePort(),
       {},
@@ -107,7 +104,19 @@ it('runs the scripts of a project in order, and names those that do not finish',
   expect(stderr).toContain('partial | the script had errors in its topics')
   expect(stderr).toMatch(/far\/config returned 403.*--trust-connectors/)
   expect(stderr).toContain('no server listens at kafka:1')
-  expect(stderr).toContain('blocked | warning: it did not run, because lost failed')
+})
+
+it.each(['script', 'server'])('fails if a %s needs a script that has failed', async (kind) => {
+  const depends_on = { lost: { condition: 'service_completed_successfully' } }
+  const services = {
+    lost: scriptService('kafka-topics --bootstrap-server kafka:1 --create --topic t-lost'),
+    ...(kind === 'script' && { blocked: scriptService(`${CREATE} t-blocked`, { depends_on }) }),
+    kafka: kraftService(await findFreePort(), {}, kind === 'server' ? { depends_on } : {}),
+  }
+  const { code, stderr } = await compose(projectFolder({ 'compose.yaml': { services } })).exited
+
+  expect(code).toBe(2)
+  expect(stderr).toMatch(/(blocked|kafka) needs lost to complete successfully.*\n.*--skip lost/)
 })
 
 it('has the ACLs of a script, also when its second run fails on an existing topic', async () => {

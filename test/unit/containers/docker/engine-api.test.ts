@@ -19,6 +19,7 @@ it('rejects other images and routes by name, and remembers the images', async ()
   const created = await call('POST /containers/create', { Image: 'postgres:16' })
   const exporter = await call('POST /containers/create', { Image: 'danielqsj/kafka-exporter' })
   await call('POST /images/create?fromImage=redis&tag=7')
+  await call('POST /containers/create', { Image: 'redis:7' })
   await call('POST /build?t=shop')
   const route = await call('GET /swarm')
 
@@ -71,7 +72,7 @@ it('responds with a conflict to a name that is in use', async () => {
 
 it.each([
   ['GET /images/apache/kafka:4.0.0/json', 200],
-  ['GET /images/postgres:16/json', 404],
+  ['GET /images/postgres:16/json', 200],
   ['GET /images/apache/kafka/history', 501],
   ['POST /images/create?fromImage=team/kafka&tag=1', 200],
 ])('responds to %s with %i, which does not fail the command', async (route, status) => {

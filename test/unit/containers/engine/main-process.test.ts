@@ -104,7 +104,7 @@ describe('a command that cannot run exactly', () => {
 describe('a service of Docker Compose', () => {
   const SERVICE = { labels: { 'com.docker.compose.service': 'kafka' } }
   const environment = { ...BROKER, KAFKA_ZOOKEEPER_CONNECT: 'localhost:2181' }
-  const files = new ContainerFiles(new Map([['/shared', { volume: 'shared' }]]))
+  const files = new ContainerFiles(new Map([['/shared', { path: import.meta.dirname }]]))
 
   it.each([
     [`export RACK=$(python3 rack.py); ${LAUNCH}`, 'python3'],
@@ -123,7 +123,7 @@ describe('a service of Docker Compose', () => {
   it.each([
     [`python3 grant-acls.py; ${LAUNCH}`, 'python3'],
     [`export KAFKA_SSL_CLIENT_AUTH=required ID=$(python3 id.py); ${LAUNCH}`, 'ssl.client.auth'],
-    ['until [ -f /shared/id ]; do sleep 0.01; done; kafka-topics --create', 'cannot share files'],
+    ['until [ -f /shared/id ]; do sleep 0.01; done; kafka-topics --create', 'bind mount'],
   ])('fails if security may be weaker, or if it is no server: %s', async (script, reason) => {
     const { engine } = offlineEngine()
     const { exit } = await runScript(engine, script, { environment, files }, SERVICE)
