@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { hasVariablesOf } from '../../containers/images/identify.ts'
-import { CONNECT_READY_LINE } from '../../containers/images/ready-lines.ts'
+import { workerLines } from '../../containers/images/startup-lines.ts'
 import { startDistributed, type DistributedPhase } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connectors/index.ts'
@@ -78,11 +78,14 @@ async function run(
           phase = reached
         },
       })
+      const properties = { ...workerProperties, listeners: worker.url }
       return {
         worker,
         metricSource: worker.herder,
         readyText: `REST API at ${worker.url}  `,
-        readyLines: [CONNECT_READY_LINE],
+        startupLines: workerLines({ image: null, hostname: '', release: null, properties }).map(
+          ({ text }) => text,
+        ),
       }
     },
   })

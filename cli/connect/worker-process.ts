@@ -28,8 +28,8 @@ export interface StartedWorker {
   readonly metricSource: { metrics(): readonly Metric[] }
   /** The worker's part of the ready line. */
   readonly readyText: string
-  /** Lines to print after it. */
-  readonly readyLines?: readonly string[]
+  /** Lines to print after it, with their newlines. */
+  readonly startupLines?: readonly string[]
 }
 
 export interface WorkerCommand {
@@ -72,8 +72,8 @@ export async function runWorker(
   }
   metrics.attach(started.metricSource)
   createReadyFile()
-  const { worker, readyText, readyLines } = started
-  await runUntilStopped(worker, readyText + metrics.readyText, stop.requested, role, readyLines)
+  const { worker, readyText, startupLines } = started
+  await runUntilStopped(worker, readyText + metrics.readyText, stop.requested, role, startupLines)
 }
 
 function fromFile(file: string, role: WorkerCommand['role']): Properties {
@@ -96,12 +96,12 @@ export async function runUntilStopped(
   readyText: string,
   requested: Promise<string>,
   role: 'worker' | 'mirror' = 'worker',
-  readyLines: readonly string[] = [],
+  startupLines: readonly string[] = [],
 ): Promise<never> {
   process.stdout.write(
     `${colors.green('ready')}  ${readyText}${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
-  for (const line of readyLines) process.stdout.write(`${line}\n`)
+  for (const line of startupLines) process.stdout.write(line)
   keepHeapSmall(role)
   const reason = await requested
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)

@@ -1,5 +1,5 @@
-import { REGISTRY_READY_LINE } from '../../containers/images/ready-lines.ts'
 import { translateRegistry } from '../../containers/images/registry.ts'
+import { registryLines } from '../../containers/images/startup-lines.ts'
 import type { Properties } from '../../containers/images/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { registryLog, type Intercept, type RegistryLog } from '../../platform/registry/index.ts'
@@ -58,8 +58,9 @@ export async function runRegistry(file: string | null, flags: RegistryFlags): Pr
     process.stdout.write(
       json
         ? `${JSON.stringify({ schemaRegistryUrl: urls[0], urls, pid: process.pid })}\n`
-        : `${colors.green('ready')}  schema registry at ${urls.join(', ')}  ${colors.dim('Press Ctrl-C to stop.')}\n${REGISTRY_READY_LINE}\n`,
+        : `${colors.green('ready')}  schema registry at ${urls.join(', ')}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
     )
+    if (!json) for (const { text } of registryLines(null)) process.stdout.write(text)
     await stop.requested
   } finally {
     await server.stop()

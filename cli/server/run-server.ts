@@ -1,4 +1,5 @@
-import { nodeReadyLines } from '../../containers/images/ready-lines.ts'
+import { hostname } from 'node:os'
+import { nodeLines } from '../../containers/images/startup-lines.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { ControlServer } from '../../fixture/index.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
@@ -70,8 +71,7 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     const startMs = performance.now() - startedMs
     process.stdout.write(readyText(server, metrics, options.isJson, startMs))
     for (const url of extras.registry?.urls ?? []) say(options, `  schema registry at ${url}`)
-    for (const line of nodeReadyLines(server.nodeId, server.plan.roles.isBroker, settings.origin))
-      say(options, line)
+    if (!options.isJson) printStartupLines(server, settings)
     keepHeapSmall('broker')
   }
   const reason = await Promise.race([stop.requested, death])
@@ -203,6 +203,26 @@ function readyText(
     `  data in ${directory}`,
     '',
   ].join('\n')
+}
+
+function printStartupLines(server: ServerNode, settings: ServerSettings): void {
+  const { properties, origin, registry, release } = settings
+  const listeners = [...server.plan.brokers, ...server.plan.controllers]
+  const actual = {
+    'node.id': String(server.nodeId),
+    'process.roles': rolesOf(server).join(),
+    listeners: listeners.map(({ name, host, port }) => `${name}://${host}:${port}`).join(),
+  }
+
+  const node = {
+    image: null,
+    hostname: hostname(),
+    release: release.name,
+    origin,
+    hasRegistry: registry !== null,
+  }
+  for (const { stream, text } of nodeLines({ ...node, properties: { ...properties, ...actual } }))
+    process[stream].write(text)
 }
 
 function say({ isJson }: RunServerOptions, line: string): void {

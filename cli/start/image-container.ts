@@ -1,6 +1,7 @@
 // Gives the cluster of `start --image` the exec and the log of a container, for Python's KafkaContainer.
 import { EngineSocket } from '../../containers/docker/engine-socket.ts'
-import { nodeReadyLines } from '../../containers/images/ready-lines.ts'
+import { releaseOfImage } from '../../containers/images/image-release.ts'
+import { nodeLines } from '../../containers/images/startup-lines.ts'
 import type { Cluster } from '../../fixture/index.ts'
 import { temporaryDirectory } from '../../src/real/data-directory.ts'
 import type { ReadyService } from './serve.ts'
@@ -18,7 +19,18 @@ export async function asContainer(
   })
   await socket.listen()
 
-  const readyLines = cluster.brokers.flatMap(({ id }) => nodeReadyLines(id, true, 'zookeeper'))
+  const readyLines = cluster.brokers
+    .map(({ id }) => ({ 'node.id': String(id), 'process.roles': 'broker' }))
+    .flatMap((properties) =>
+      nodeLines({
+        image,
+        hostname: 'kafka',
+        release: releaseOfImage(image).name,
+        properties,
+        origin: 'zookeeper',
+      }),
+    )
+    .map(({ text }) => text.trimEnd())
   return {
     ...service,
     ready: { ...service.ready, containerSocket: socket.path, readyLines },

@@ -1,4 +1,6 @@
 // Buffers the output of a container, so that a reader can attach at any time.
+import type { LogLine } from '../images/log-layouts.ts'
+
 const MAX_BYTES = 8 * 2 ** 20
 /** The heap overhead of an entry, which matters if the lines are short. */
 const ENTRY_BYTES = 200
@@ -28,6 +30,10 @@ export class ContainerLog {
       this.#append({ stream, data: Buffer.from(rest.subarray(0, length)), timeMs: Date.now() })
       rest = rest.subarray(length)
     }
+  }
+
+  writeLines(lines: readonly LogLine[]): void {
+    for (const { stream, text } of lines) this.write(stream, text)
   }
 
   /** Returns a function that ends the subscription. */

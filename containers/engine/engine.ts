@@ -17,7 +17,8 @@ import { explainRejection, roleOf } from './container-role.ts'
 import { EngineContext } from './engine-context.ts'
 import { skipUi } from './kafka-ui.ts'
 import { MainProcess } from './main-process.ts'
-import { directoryOf, logReadyLines } from './server-launch.ts'
+import { directoryOf } from './server-launch.ts'
+import { logStartup } from './startup-log.ts'
 
 const MODULE_PORTS = [9092, 9093]
 const ALREADY_RUNNING =
@@ -88,7 +89,7 @@ export class Engine extends EngineContext {
       for (const server of stopped) await project.restart(server)
 
       container.lifecycle.enter('running')
-      logReadyLines(container)
+      logStartup(container, this.network)
       return () => Promise.resolve()
     }
 

@@ -3,7 +3,8 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { within } from '../../src/real/until.ts'
 import { identifyCommand } from '../images/identify.ts'
-import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
+import { zooKeeperLines } from '../images/startup-lines.ts'
+import { zooKeeperPortOf } from '../images/zookeeper-mode.ts'
 import { processWordsOf } from '../init/process-words.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { readLaunch } from '../init/read-launch.ts'
@@ -19,7 +20,8 @@ import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 import { watchHealth } from './exec.ts'
 import { destinationOf, publishPorts } from './published-ports.ts'
-import { launchServers, logReadyLines } from './server-launch.ts'
+import { launchServers } from './server-launch.ts'
+import { logStartup } from './startup-log.ts'
 import { ZooKeeper } from './zookeeper.ts'
 
 /** A placeholder for the default command of an image. */
@@ -124,14 +126,13 @@ export class MainProcess {
 
   #startZooKeeper(spec: ContainerSpec): void {
     const container = this.#container
-    const env = spec.environment
-    const port = Number(env['ZOOKEEPER_CLIENT_PORT'] ?? env['ZOO_PORT_NUMBER'] ?? ZOOKEEPER_PORT)
+    const port = zooKeeperPortOf(spec.environment)
     const zookeeper = (container.zookeeper ??= new ZooKeeper(port, {
       host: container.address,
       password: this.#context.password,
       users: container.users,
     }))
-    container.log.write('stdout', `binding to port 0.0.0.0/0.0.0.0:${zookeeper.port}\n`)
+    container.log.writeLines(zooKeeperLines(spec.image, zookeeper.port, 'started'))
 
     within({ timeoutMs: Infinity, signal: this.#signal }, zookeeper.controller).then(
       (controller) => this.#startServer(withoutScripts(spec), () => [controller ?? []].flat()),
@@ -154,7 +155,7 @@ export class MainProcess {
       const project = await launchServers(container, this.#context, { ...spec, ports }, form)
       this.#signal.throwIfAborted()
       lifecycle.enter('running')
-      logReadyLines(container)
+      logStartup(container, this.#context.network)
       void project.failure.then(() => this.#exit(1))
     }
 

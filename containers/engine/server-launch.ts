@@ -4,15 +4,13 @@ import { ConfigError, ConnectionError } from '../../src/base/errors.ts'
 import { ensureDirectory } from '../../src/real/data-directory.ts'
 import { poll } from '../../src/real/until.ts'
 import { formClusters, isMember, withBrokersOf } from '../images/clusters.ts'
-import { namedBrokerImage } from '../images/identify.ts'
 import type { ImageService as Translation } from '../images/index.ts'
-import { CONNECT_READY_LINE, nodeReadyLines, REGISTRY_READY_LINE } from '../images/ready-lines.ts'
 import { reachableText } from '../init/reachable-text.ts'
 import { commandLineOf, type ContainerSpec } from '../model/container-spec.ts'
-import { hasRole, idOf } from '../servers/kafka-clusters.ts'
+import { hasRole } from '../servers/kafka-clusters.ts'
 import { planContainers, type ProjectPlan } from '../servers/plan.ts'
 import { RunningProject } from '../servers/running-project.ts'
-import type { FormClusters, Server } from '../servers/servers.ts'
+import type { FormClusters } from '../servers/servers.ts'
 import type { Container } from './container.ts'
 import type { EngineContext } from './engine-context.ts'
 
@@ -82,24 +80,11 @@ export async function launchServers(
   return project
 }
 
-export function logReadyLines({ log, servers }: Container): void {
-  for (const line of servers.flatMap(readyLinesOf)) log.write('stdout', `${line}\n`)
-}
-
 async function startLazyServers(containers: readonly Container[]): Promise<void> {
   for (const container of containers.slice(1)) {
     if (container.lazyServers.length > 0) await container.lifecycle.leaves('starting')
     for (const server of container.lazyServers) await container.project?.restart(server)
   }
-}
-
-function readyLinesOf(server: Server): string[] {
-  if (server.kind === 'connect') return [CONNECT_READY_LINE]
-  if (server.kind === 'registry') return [REGISTRY_READY_LINE]
-
-  const isRedpanda = namedBrokerImage(server.service.image) === 'redpanda'
-  const origin = server.zookeeper.length > 0 ? 'zookeeper' : null
-  return nodeReadyLines(idOf(server), hasRole(server, 'broker'), isRedpanda ? 'redpanda' : origin)
 }
 
 /** The shell continues without these programs, because the server may not need their files. */

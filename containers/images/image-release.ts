@@ -53,8 +53,10 @@ const DEBEZIUM_VERSIONS: Readonly<Record<string, string>> = {
 }
 
 /** Returns the default release, with the reason, if the image does not identify one. */
-export function releaseOfImage(image: string | null): ReleaseChoice {
-  const family = namedBrokerImage(image)
+export function releaseOfImage(
+  image: string | null,
+  family: BrokerImage | null = namedBrokerImage(image),
+): ReleaseChoice {
   const [name = '', digest] = (image ?? '').trim().toLowerCase().split('@')
   const tag = /:([^:/]+)$/.exec(name)?.[1]
 

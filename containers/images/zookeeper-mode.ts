@@ -10,7 +10,7 @@ import {
   settingPrefix,
 } from './listeners.ts'
 import { releaseHas } from './select-release.ts'
-import type { Membership, Properties, ScramUser } from './service.ts'
+import type { Environment, Membership, Properties, ScramUser } from './service.ts'
 import { splitList } from './variables.ts'
 
 export const ZOOKEEPER_PORT = 2181
@@ -20,6 +20,10 @@ const ZOOKEEPER_AUTHORIZER = /^kafka\.security\.(authorizer\.|auth\.Simple)AclAu
 const CONNECTION = /^(zookeeper\..*|control\.plane\.listener\.name)$/
 const REMOVED =
   /^(broker\.id\.generation\.enable|reserved\.broker\.max\.id|inter\.broker\.protocol\.version|log\.message\.format\.version)$/
+
+export function zooKeeperPortOf(env: Environment): number {
+  return Number(env['ZOOKEEPER_CLIENT_PORT'] ?? env['ZOO_PORT_NUMBER'] ?? ZOOKEEPER_PORT)
+}
 
 /** Returns null for a node that has its KRaft settings. */
 export function leaveZooKeeperMode(draft: Draft): Membership | null {

@@ -11,7 +11,9 @@ import {
   withHostPaths,
   withKerberosFiles,
   type BrokerService,
+  type Membership,
   type Note,
+  type Properties,
   type ImageService as Translation,
 } from '../images/index.ts'
 import { reachableText } from '../init/reachable-text.ts'
@@ -30,10 +32,14 @@ export interface Server {
   readonly service: ContainerSpec
   readonly kind: 'broker' | 'connect' | 'registry'
   readonly properties: Record<string, string>
+  /** The properties with the container's addresses and paths. */
+  readonly given: Properties
   /** The service's variables, for config providers and the REST servers' JAAS files. */
   readonly environment: Readonly<Record<string, string>>
   readonly notes: Note[]
   readonly broker: BrokerService | null
+  /** The kind of cluster that a broker's settings were written for, or null for KRaft. */
+  readonly origin: Membership['style'] | null
   /** The ZooKeeper addresses by which a tool would find the broker. */
   readonly zookeeper: readonly string[]
 }
@@ -81,6 +87,7 @@ export function findServers(
     if (broker !== null) notes.unshift(describeRelease(broker.release))
     const { environment } = service.launch ?? service
     const mapped = withHostPaths(translation.properties, hostPathOf)
+    const membership = original?.kind === 'broker' ? original.membership : null
     const server: Server = {
       service,
       kind: translation.kind,
@@ -88,15 +95,24 @@ export function findServers(
         ...(errors.attempt(service, () => withKerberosFiles(mapped, environment, hostPathOf)) ??
           mapped),
       },
+      given: translation.properties,
       environment: errors.attempt(service, () => serverEnvironment(service, scratch)) ?? {},
       notes: [...serviceNotes(service), ...notes],
       broker,
-      zookeeper: (original?.kind === 'broker' && original.membership?.addresses) || [],
+      origin: membership?.style ?? null,
+      zookeeper: membership?.addresses ?? [],
     }
     servers.push(server)
     if (broker?.registry) {
       const properties = { ...withHostPaths(broker.registry, hostPathOf) }
-      servers.push({ ...server, kind: 'registry', properties, notes: [], broker: null })
+      servers.push({
+        ...server,
+        kind: 'registry',
+        properties,
+        given: broker.registry,
+        notes: [],
+        broker: null,
+      })
     }
   }
   return { servers, skipped }

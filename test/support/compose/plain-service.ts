@@ -39,9 +39,11 @@ export function plainServer(fields: Partial<Server> = {}): Server {
     service,
     kind: 'broker',
     properties: {},
+    given: {},
     environment: {},
     notes: [],
     broker: null,
+    origin: null,
     zookeeper: [],
     ...fields,
   }

@@ -155,7 +155,7 @@ describe.skipIf(process.platform === 'win32')('the image', () => {
       KAFKA_LOG_DIRS: join(folder.path, 'data'),
     })
     await broker.text(
-      /from RECOVERY to RUNNING\n.*Kafka Server started\n\[KafkaServer id=7\] started/,
+      /from RECOVERY to RUNNING[^]*Kafka Server started.*\n.*\[KafkaServer id=7\] started/,
     )
     expect(await listTopics(port, 'admin', 'pw')).toEqual({ orders: 3 })
     expect(await listTopics(port, 'guest', 'pw')).toEqual({})
@@ -175,7 +175,7 @@ describe.skipIf(process.platform === 'win32')('the image', () => {
       ...['redpanda', 'start', `--kafka-addr 127.0.0.1:${kafka}`],
       `--schema-registry-addr 127.0.0.1:${builtIn}`,
     )
-    await broker.text(/Successfully started Redpanda!/)
+    await broker.text(/Successfully started Redpanda!/, 'stderr')
     const workerEnv = {
       ...(await containerEnv(second)),
       BOOTSTRAP_SERVERS: `127.0.0.1:${kafka}`,
@@ -193,7 +193,7 @@ describe.skipIf(process.platform === 'win32')('the image', () => {
     }
     await using worker = run('ENTRYPOINT', workerEnv)
     await using registry = run('ENTRYPOINT', registryEnv)
-    await worker.text(/Kafka Connect started/)
+    await worker.text(/Kafka Connect started[^]*Finished starting connectors and tasks/)
     await registry.text(/Server started, listening for requests/)
     for (const path of [`${builtIn}/subjects`, `${rest}/connectors`, `${schemas}/subjects`]) {
       expect(await (await fetch(`http://127.0.0.1:${path}`)).json()).toEqual([])

@@ -193,7 +193,8 @@ describe('a ZooKeeper container', () => {
       const container = await runZooKeeper(offlineEngine().engine, environment)
 
       expect(container).toMatchObject({ status: 'running', project: null, zookeeper: { port } })
-      expect(logOf(container)).toBe(`binding to port 0.0.0.0/0.0.0.0:${port}\n`)
+      expect(logOf(container)).toContain(` binding to port 0.0.0.0/0.0.0.0:${port} (`)
+      expect(logOf(container)).not.toContain('Creating new log file')
     },
   )
 
