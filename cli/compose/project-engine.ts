@@ -8,6 +8,8 @@ import type { CommandResult } from '../start/serve.ts'
 import type { ContainersFlags } from './run-containers.ts'
 
 export class ProjectEngine {
+  /** Whether a client has sent data to a published port of the project. */
+  hasClient = false
   readonly #flags: ContainersFlags & { readonly dockerApi?: boolean }
   readonly #logs = new Map<string, ContainerLog>()
   #socket: EngineSocket | null = null
@@ -40,6 +42,11 @@ export class ProjectEngine {
       [SOCKET_VARIABLE]: socket.path,
       ...(this.#flags.dockerApi === true && socket.variables),
     }
+  }
+
+  /** The command also has the addresses of unpublished listeners, so the clusters must be idle. */
+  explainLogWait(isIdle: boolean): string | null {
+    return isIdle && !this.hasClient ? (this.#engine?.logWait.explain() ?? null) : null
   }
 
   async exitCodeAfter(result: CommandResult): Promise<number> {

@@ -74,6 +74,7 @@ export async function startProject(
     trace: flags.trace,
     programs: loadPrograms,
     signal,
+    onClient: () => (engine.hasClient = true),
     log: (service, line) => {
       printServiceLine(service, line)
       engine.logOf(service).write('stdout', `${line}\n`)
@@ -115,7 +116,10 @@ export async function startProject(
     banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}${banner}`,
     failure: running.failure,
     ...(served.length > 0 && {
-      diagnose: (options) => diagnoseClusters(running.brokerClusters, options),
+      diagnose: (options) =>
+        diagnoseClusters(running.brokerClusters, options, (isIdle) =>
+          engine.explainLogWait(isIdle),
+        ),
     }),
     afterCommand: (result) => engine.exitCodeAfter(result),
     stop,

@@ -57,8 +57,15 @@ export async function startEngine(flags: ContainersFlags): Promise<ReadyService>
     failure: new Promise(() => {}),
     get diagnose(): ReadyService['diagnose'] {
       // A rejected container explains the failure better than a cluster's diagnosis.
-      if (engine.clusters.length === 0 || engine.rejections.size > 0) return undefined
-      return (options) => diagnoseClusters(engine.clusters, options)
+      if (engine.rejections.size > 0) return undefined
+
+      const wait = engine.logWait.explain()
+      if (engine.clusters.length > 0)
+        return (options) => diagnoseClusters(engine.clusters, options, () => wait)
+      if (wait === null) return undefined
+
+      const text = `Kafkette diagnosis: ${wait}`
+      return () => Promise.resolve({ cause: null, text, tracePath: null, isIdle: true })
     },
     afterCommand: async (result) => {
       if (engine.createdCount + engine.rejections.size === 0 && !result.isInterrupted) {

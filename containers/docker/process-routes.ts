@@ -83,6 +83,7 @@ export function addProcessRoutes(app: FastifyInstance, engine: Engine): void {
       throw new KafketteError('CONTAINER_STATE', 'The exec has already been started')
 
     found.isStarted = true
+    engine.logWait.noteExec()
     if (isDetached) void reply.send()
     await runExec(engine, found, isDetached ? null : new OutputStream(reply, hasTerminal))
   })
@@ -107,6 +108,7 @@ export function addProcessRoutes(app: FastifyInstance, engine: Engine): void {
   const logOptions = reads(['follow', 'stdout', 'stderr', 'since', 'until', 'timestamps', 'tail'])
   app.get('/containers/:id/logs', logOptions, async (request, reply) => {
     const container = find(request)
+    engine.logWait.noteRead(container, flag(request, 'follow'))
     await sendLog(container, reply, true, flag(request, 'follow') && container.isRunning)
   })
 

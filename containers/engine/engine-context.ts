@@ -5,6 +5,7 @@ import { newPassword } from '../servers/rest-process.ts'
 import type { ProjectRunOptions } from '../servers/running-project.ts'
 import { ContainerNetwork } from './container-network.ts'
 import type { Container } from './container.ts'
+import { LogWait } from './log-wait.ts'
 import { Volumes } from './volumes.ts'
 
 /** A suite may start hundreds of clusters, and each keeps its history. */
@@ -28,6 +29,7 @@ export class EngineContext {
   readonly rejections = new Set<string>()
   /** The latest clusters, also after their containers are gone. */
   readonly clusters: Cluster[] = []
+  readonly logWait = new LogWait()
   readonly #printed = new Set<string>()
 
   constructor(options: EngineOptions) {

@@ -14,7 +14,7 @@ const SKIPPED = 'warning: skipping this Kafka UI; its API is not served'
 const dashboardPorts = new WeakMap<Cluster, Promise<number>>()
 
 export async function skipUi(ui: Container, context: EngineContext): ReturnType<Starter> {
-  const forwarder = await publishPorts(ui, () => dashboardPortOf(ui, context))
+  const forwarder = await publishPorts(ui, context, () => dashboardPortOf(ui, context))
   ui.log.write('stderr', `kafkette: ${SKIPPED}\n`)
   context.tell(ui, SKIPPED)
 

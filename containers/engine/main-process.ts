@@ -43,7 +43,7 @@ export class MainProcess {
   /** A `Starter`. Rejects if a published port is in use. */
   async start(): Promise<() => Promise<void>> {
     const container = this.#container
-    const forwarder = await publishPorts(container, (port) =>
+    const forwarder = await publishPorts(container, this.#context, (port) =>
       destinationOf(container, this.#context, port),
     )
     const { health } = container.options

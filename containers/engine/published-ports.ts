@@ -11,9 +11,10 @@ import type { EngineContext } from './engine-context.ts'
  */
 export async function publishPorts(
   container: Container,
+  context: EngineContext,
   loopbackPortOf: (port: number) => Promise<number>,
 ): Promise<PortForwarder> {
-  const forwarder = new PortForwarder()
+  const forwarder = new PortForwarder(() => context.logWait.noteClient())
   const ports = []
   try {
     for (const port of container.spec.ports) {

@@ -65,6 +65,7 @@ export async function launchServers(
       // The container has opened the published ports itself.
       isPrivate: !spec.usesHostNetwork,
       signal,
+      onClient: () => context.logWait.noteClient(),
       log: (_, line) => log.write('stdout', `${line}\n`),
     },
   )

@@ -5,8 +5,11 @@ import { present } from '../../src/base/assert.ts'
 export async function diagnoseClusters(
   clusters: readonly Cluster[],
   options: DiagnoseOptions,
+  otherCause?: (isIdle: boolean) => string | null,
 ): Promise<Diagnosis> {
-  const all = await Promise.all(clusters.map((k) => k.diagnose(options)))
+  const all = await Promise.all(
+    clusters.map((k) => k.diagnoser.diagnose(options, undefined, otherCause)),
+  )
 
   const used = all.filter(({ isIdle }) => !isIdle).sort((a, b) => b.text.length - a.text.length)
   const best = used.find(({ cause }) => cause !== null) ?? used[0] ?? present(all[0], 'a cluster')

@@ -32,6 +32,8 @@ export interface ProjectRunOptions
   readonly signal: AbortSignal
   /** Receives the servers' output, and a line when a server exits. */
   readonly log: (service: string, line: string) => void
+  /** Called when a client sends data to a published port. */
+  readonly onClient?: () => void
   /** Default `none`. */
   readonly recording?: ClusterContext['recording']
   /** Publishes no port, so that it can run beside the same project. Default false. */
@@ -53,7 +55,7 @@ export class RunningProject {
   readonly plan: ProjectPlan
   readonly #options: ProjectRunOptions
   readonly #password: string
-  readonly #forwarder = new PortForwarder()
+  readonly #forwarder: PortForwarder
   readonly #starts = new Map<KafkaCluster, Promise<Cluster>>()
   readonly #clusters = new Map<KafkaCluster, Cluster>()
   readonly #topics = new Map<KafkaCluster, readonly string[]>()
@@ -69,6 +71,7 @@ export class RunningProject {
   constructor(plan: ProjectPlan, options: ProjectRunOptions) {
     this.plan = plan
     this.#options = options
+    this.#forwarder = new PortForwarder(options.onClient)
     this.#password = options.password ?? newPassword()
   }
 

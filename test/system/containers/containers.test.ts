@@ -1,6 +1,6 @@
 // `kafkette containers` and `kafkette compose exec`, as processes.
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { kraftService, projectFolder } from '../../support/compose/project-folder.ts'
 import { kafkette } from '../../support/process/cli-process.ts'
@@ -34,6 +34,41 @@ it('keeps the exit code of a command, and warns if it created no container', asy
 
   expect(code).toBe(3)
   expect(stderr).toContain('created no container')
+})
+
+describe('a command that fails after following a log', () => {
+  const WAITED =
+    /^Kafkette diagnosis: .* log of apache\/kafka:4.0.0, .* may have waited for a line/m
+
+  async function diagnose(args: readonly string[], port: number, step: string): Promise<string> {
+    const program = join(import.meta.dirname, 'programs/follow-log.ts')
+    const { code, stderr } = await kafkette(
+      ...args,
+      '--',
+      process.execPath,
+      program,
+      String(port),
+      step,
+    ).exited
+
+    expect(code).toBe(3)
+    return stderr
+  }
+
+  it.each([
+    ['probe', WAITED],
+    ['connect', /^Kafkette diagnosis: nothing points at Kafka/m],
+  ])('and then a %s of the published port gets %s', async (step, diagnosis) => {
+    expect(await diagnose(['containers'], await findFreePort(), step)).toMatch(diagnosis)
+  })
+
+  it('of a Compose service may have waited for a line', async () => {
+    const port = await findFreePort()
+    const kafka = kraftService(port, {}, { container_name: 'kafka' })
+    const file = join(projectFolder({ 'compose.yaml': { services: { kafka } } }), 'compose.yaml')
+
+    expect(await diagnose(['compose', '-f', file, '--docker-api'], port, 'adopt')).toMatch(WAITED)
+  })
 })
 
 it('runs a command in a service of a project, while that is running', async () => {
