@@ -36,8 +36,9 @@ export const MORE_SYSTEM_PACKAGES: DebianPackages = {
 }
 
 export const CONDA_ENVIRONMENTS: Readonly<Record<string, CondaEnvironment>> = {
-  // Debian's Go is too old, and it has no PowerShell.
+  // Debian's Go and Rust are too old, and it has no PowerShell.
   go: { packages: 'go=1.27', program: 'go', acceptsSystemProgram: true },
+  rust: { packages: 'rust', program: 'cargo', acceptsSystemProgram: true },
   powershell: { packages: 'powershell=7', program: 'pwsh', acceptsSystemProgram: true },
   // Debian's Gradle is too old. This one would bring a second JDK.
   gradle: { packages: '--no-deps gradle=9', program: 'gradle', acceptsSystemProgram: false },

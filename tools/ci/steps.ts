@@ -39,7 +39,7 @@ const PROGRAMS = `${NPM_RUN} test:catalogue -- --project programs`
 const CHAOS = 'npx vitest run --mode chaos'
 const COMPARISONS = `${KEEP_RECORDINGS} SHELL_TOOLS=${CACHE}/shell-tools/bin ${PYTHON_PATH} ${suite('comparison')}`
 const PACKAGE = `TMPDIR=$CI_RUN_DIRECTORY/tmp ${suite('package')}`
-const LANGUAGES_PATH = `PATH=${CACHE}/docker-compose/bin:${CACHE}/python/bin:$PATH:${CACHE}/go/bin:${CACHE}/docker-client/bin:${CACHE}/gradle/bin`
+const LANGUAGES_PATH = `PATH=${CACHE}/docker-compose/bin:${CACHE}/python/bin:$PATH:${CACHE}/go/bin:${CACHE}/rust/bin:${CACHE}/docker-client/bin:${CACHE}/gradle/bin`
 const LANGUAGES = `${LANGUAGES_PATH} ${suite('package')} --mode languages`
 const DASHBOARD = `${suite('package')} --mode dashboard`
 const CONNECTORS = suite('connectors')
@@ -118,7 +118,7 @@ export const PIPELINE: Pipeline = {
       step(
         'languages:rest',
         'paired',
-        [...COMPILERS, 'docker-client', 'docker-compose', 'gradle'],
+        [...COMPILERS, 'docker-client', 'docker-compose', 'gradle', 'rust'],
         `${LANGUAGES} ${REST}`,
       ),
       step('dashboard:rest', 'timed', TARBALL_AND_MORE, `${DASHBOARD} ${REST}`),

@@ -1,9 +1,11 @@
 // Runs the suites in suites/ with the installed `kafkette containers`. Each uses a Testcontainers
-// library and a Kafka client as a user's tests would. Needs Java 25, Maven, Python and Go 1.27.
+// library and a Kafka client as a user's tests would. Needs Java 25, Maven, Python, Go 1.27 and
+// Rust 1.100.
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { installNpmPackages } from '../../../fixture/launch/npm-packages.ts'
+import { cacheDirectory } from '../../../src/real/data-directory.ts'
 import { CORE } from '../../support/tiers/core-tests.ts'
 import { UserProject } from '../support/user-project.ts'
 
@@ -121,5 +123,27 @@ describe('Testcontainers for Go', () => {
 
   it('pauses a broker', async () => {
     expect(await runTest('TestPause')).toContain('--- PASS: TestPause')
+  })
+})
+
+describe('Testcontainers for Rust', () => {
+  // The library's dependencies take minutes to compile, so their build outlasts the project.
+  const target = join(cacheDirectory(), 'testcontainers-rust')
+  // On a machine without Rust, CI installs conda-forge's, which may be some releases behind.
+  const cargo = `cargo test --locked --ignore-rust-version --manifest-path rust/Cargo.toml --target-dir '${target}'`
+
+  beforeAll(async () => {
+    await project.run(`${cargo} --quiet --no-run`)
+  })
+
+  it.each([
+    ["Confluent's image in ZooKeeper mode", 'confluent'],
+    ['apache/kafka-native', 'apache_native'],
+    ['apache/kafka', 'apache_jvm'],
+  ])('runs %s', async (_, name) => {
+    // Cargo needs the real home directory for its toolchain.
+    const output = await project.run(`kafkette containers -- ${cargo} -- --exact ${name}`)
+
+    expect(output).toContain('test result: ok. 1 passed')
   })
 })
