@@ -167,12 +167,7 @@ async function start(command: readonly string[], flags: StartFlags): Promise<voi
       process.stderr.write(`dashboard at ${dashboardUrl}\n`)
     }
 
-    const service =
-      flags.image === undefined || flags.json !== true
-        ? serviceOf(started)
-        : await (
-            await import('../start/image-container.ts')
-          ).asContainer(serviceOf(started), started.cluster, flags.image)
+    const service = serviceOf(started)
     if (flags.upgradeCheck !== true) return service
 
     const { reportUpgradeCheck } = await import('../start/upgrade-check.ts')

@@ -67,6 +67,8 @@ export async function startProject(
   }
 
   const engine = new ProjectEngine(flags)
+  for (const { service, notes } of plan.servers) engine.logOf(service.name).writeNotes(notes)
+
   const running = new RunningProject(plan, {
     logLevel: flags.logLevel ?? 'warn',
     timeoutMs: flags.timeout ?? TIMEOUT_MS,

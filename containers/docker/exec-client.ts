@@ -1,4 +1,4 @@
-// The client of `kafkette compose exec`, so that it needs no docker command.
+// The client of `kafkette compose exec` and of KafkaContainer's log, so that they need no docker command.
 import { once } from 'node:events'
 import { request, type ClientRequest, type IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
@@ -28,15 +28,7 @@ interface ListedContainer {
 /** Returns the exit code. Throws `KafketteError`, or the socket's error. */
 export async function execInService(options: RemoteExec): Promise<number> {
   const { socketPath, service, stdin } = options
-  const containers = await call<ListedContainer[]>(socketPath, '/containers/json?all=1')
-  const container = containers.find(({ Labels }) => Labels[SERVICE_LABEL] === service)
-  if (container === undefined) {
-    const names = containers.flatMap(({ Labels }) => Labels[SERVICE_LABEL] ?? []).join(', ')
-    throw new ConfigError(
-      `The project runs no service "${service}"; its Kafka services are ${names}`,
-    )
-  }
-
+  const container = await findService(socketPath, service)
   const { Id: id } = await call<{ Id: string }>(socketPath, `/containers/${container.Id}/exec`, {
     Cmd: options.words,
     Env: options.variables,
@@ -58,10 +50,27 @@ export async function execInService(options: RemoteExec): Promise<number> {
   return (await call<{ ExitCode: number }>(socketPath, `/exec/${id}/json`)).ExitCode
 }
 
-async function copyFrames(
-  socket: Socket,
+/** Requests the service's log, and its new output until the project stops. */
+export async function followLog(socketPath: string, service: string): Promise<IncomingMessage> {
+  const { Id: id } = await findService(socketPath, service)
+  const path = `/containers/${id}/logs?stdout=1&stderr=1&follow=1`
+  const [response] = (await once(send(socketPath, path), 'response')) as [IncomingMessage]
+  return response
+}
+
+async function findService(socketPath: string, service: string): Promise<ListedContainer> {
+  const containers = await call<ListedContainer[]>(socketPath, '/containers/json?all=1')
+  const container = containers.find(({ Labels }) => Labels[SERVICE_LABEL] === service)
+  if (container !== undefined) return container
+
+  const names = containers.flatMap(({ Labels }) => Labels[SERVICE_LABEL] ?? []).join(', ')
+  throw new ConfigError(`The project runs no service "${service}"; its Kafka services are ${names}`)
+}
+
+export async function copyFrames(
+  socket: Readable,
   head: Buffer,
-  { stdout, stderr }: RemoteExec,
+  { stdout, stderr }: Pick<RemoteExec, 'stdout' | 'stderr'>,
 ): Promise<void> {
   let pending: Buffer = Buffer.of()
   const receive = (chunk: Buffer): void => {

@@ -1,6 +1,8 @@
 // Buffers the output of a container, so that a reader can attach at any time.
 import type { LogLine } from '../images/log-layouts.ts'
 
+import type { Note } from '../images/index.ts'
+
 const MAX_BYTES = 8 * 2 ** 20
 /** The heap overhead of an entry, which matters if the lines are short. */
 const ENTRY_BYTES = 200
@@ -34,6 +36,11 @@ export class ContainerLog {
 
   writeLines(lines: readonly LogLine[]): void {
     for (const { stream, text } of lines) this.write(stream, text)
+  }
+
+  writeNotes(notes: readonly Note[]): void {
+    for (const { level, text } of notes)
+      this.write('stdout', level === 'warning' ? `warning: ${text}\n` : `${text}\n`)
   }
 
   /** Returns a function that ends the subscription. */

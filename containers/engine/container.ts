@@ -6,7 +6,7 @@ import { within } from '../../src/real/until.ts'
 import type { ScramUser } from '../images/index.ts'
 import type { ContainerSpec } from '../model/container-spec.ts'
 import { CANNOT_RUN, KILLED, SERVICE_LABEL, TERMINATED } from '../model/docker-conventions.ts'
-import type { Destination, ProgramAddress } from '../model/program.ts'
+import type { ProgramAddress } from '../model/program.ts'
 import type { RunningProject, ServerHandle } from '../servers/running-project.ts'
 import type { Server } from '../servers/servers.ts'
 import type { ScriptFiles } from '../shell/script-files.ts'
@@ -46,8 +46,6 @@ export interface ContainerOptions {
   readonly labels: Readonly<Record<string, string>>
   /** Its name in the plan of a Compose project. */
   readonly serviceName?: string
-  /** The servers of a container that has no plan, by port. */
-  readonly destinations?: ReadonlyMap<number, Destination>
   /** Default: an empty log. */
   readonly log?: ContainerLog
   readonly hasTerminal?: boolean

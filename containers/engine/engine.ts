@@ -1,18 +1,13 @@
 // The containers of one command: those that a test creates, and those of a Compose project.
-import type { Cluster } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { removeDirectory } from '../../src/real/data-directory.ts'
 import { isKnownImage } from '../images/identify.ts'
-import { ZOOKEEPER_PORT } from '../images/zookeeper-mode.ts'
-import { plainSpec } from '../model/container-spec.ts'
-import { UnsupportedCall, type Destination } from '../model/program.ts'
 import { withVolumesIn } from '../model/volume-directories.ts'
-import { LOOPBACK } from '../network/port-forwarder.ts'
-import { superUserOf, type RunningProject } from '../servers/running-project.ts'
+import type { RunningProject } from '../servers/running-project.ts'
 import { ContainerEvents } from './container-events.ts'
 import type { ContainerLog } from './container-log.ts'
 import { PROJECT_LABEL, SERVICE_LABEL } from '../model/docker-conventions.ts'
-import { BRIDGE, Container, type ContainerOptions, type Starter } from './container.ts'
+import { Container, type ContainerOptions, type Starter } from './container.ts'
 import { explainRejection, roleOf } from './container-role.ts'
 import { EngineContext } from './engine-context.ts'
 import { skipUi } from './kafka-ui.ts'
@@ -20,7 +15,6 @@ import { MainProcess } from './main-process.ts'
 import { directoryOf } from './server-launch.ts'
 import { logStartup } from './startup-log.ts'
 
-const MODULE_PORTS = [9092, 9093]
 const ALREADY_RUNNING =
   '. "kafkette compose" has started this service; if the command starts Compose itself, use "kafkette containers -- COMMAND"'
 
@@ -112,32 +106,6 @@ export class Engine extends EngineContext {
       )
       await container.start()
     }
-  }
-
-  /** Adds a cluster of the fixture as the service `kafka`, with the ports of Testcontainers' Kafka modules. */
-  async adoptCluster(cluster: Cluster, image: string): Promise<void> {
-    const superUser = superUserOf(cluster)
-    const setSuperUsers = (): Promise<void> =>
-      Promise.reject(new UnsupportedCall('its super users are fixed'))
-    const brokers = cluster.brokers.map(
-      ({ port }) => ({ kind: 'broker', address: { host: LOOPBACK, port } }) as const,
-    )
-    const destinations = new Map<number, Destination>([
-      ...brokers.slice(0, 1).flatMap((first) => MODULE_PORTS.map((port) => [port, first] as const)),
-      ...brokers.map((each) => [each.address.port, each] as const),
-      [ZOOKEEPER_PORT, { kind: 'zookeeper', superUser, setSuperUsers }],
-    ])
-
-    const spec = plainSpec({ name: 'kafka', image })
-    const options = {
-      spec,
-      serviceName: spec.name,
-      networks: [BRIDGE],
-      labels: { [SERVICE_LABEL]: spec.name },
-    }
-    await this.#add({ ...options, destinations }, () =>
-      Promise.resolve(() => Promise.resolve()),
-    ).start()
   }
 
   /** Kills the container, and deletes its data. */

@@ -122,8 +122,7 @@ export class RunningServers implements ServerAccess {
 
     const named = this.#network.find(this.#own, address.host)
     if (named?.isRunning === true && named.zookeeper?.port === address.port) return EMPTY_ZOOKEEPER
-    if (named !== undefined)
-      return named.options.destinations?.get(address.port) ?? { kind: 'closed' }
+    if (named !== undefined) return { kind: 'closed' }
 
     const plan = this.#own.project?.plan
     const other = plan && findTarget(plan, this.#own.spec, address)

@@ -40,8 +40,8 @@ export async function launchServers(
   })
   signal.throwIfAborted()
 
+  for (const { notes } of plan.servers) log.writeNotes(notes)
   for (const { level, text } of plan.servers.flatMap(({ notes }) => notes)) {
-    log.write('stdout', level === 'warning' ? `warning: ${text}\n` : `${text}\n`)
     if (level === 'warning') context.tell(container, `warning: ${text}`)
   }
   for (const { release } of plan.servers.flatMap(({ broker }) => broker ?? [])) {

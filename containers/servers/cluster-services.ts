@@ -59,13 +59,14 @@ export function rejectionFinder(
     (broker) => clientEndpointOf(plan, cluster, broker)?.protocol,
   )
   const protocol = protocols.find((each) => each !== undefined) ?? 'PLAINTEXT'
+  const isBareBroker = plan.servers.length === 1 && plan.scripts.length + cluster.topics.size === 0
 
   const rejections: readonly Rejection[] = [
     [
-      true,
+      !isBareBroker,
       /^POST \/reset$/,
       'UNSUPPORTED',
-      'a reset would delete the state of its init services. Restart kafkette compose instead',
+      'a reset would delete what its services have set up. Restart kafkette compose instead',
     ],
     [
       true,

@@ -318,7 +318,7 @@ export class RunningProject {
   }
 }
 
-export function superUserOf({ ownConnection }: Cluster): SuperUser {
+function superUserOf({ ownConnection }: Cluster): SuperUser {
   return { properties: ownConnection, network: new NodeNetwork() }
 }
 

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
@@ -14,6 +15,7 @@ import { removeDirectory, temporaryDirectory } from '../../src/real/data-directo
 import { programUrl } from '../../src/real/program-url.ts'
 import { assertRuntimeSupports } from '../../src/real/runtime-limits.ts'
 import { SOCKET_VARIABLE } from '../compose/project-socket.ts'
+import { copyFrames, followLog } from '../docker/exec-client.ts'
 import { CANNOT_RUN } from '../model/docker-conventions.ts'
 import {
   BROKER_PORT,
@@ -86,7 +88,8 @@ type Unsupported = (...args: unknown[]) => never
 export class StartedKafkaContainer implements AsyncDisposable {
   readonly #options: StartOptions
   readonly #directory = temporaryDirectory()
-  readonly #followers: PassThrough[] = []
+  /** The streams of `logs`. Each promise resolves when the current process has ended its log. */
+  readonly #followers = new Map<PassThrough, Promise<void>>()
   #ports: ReadonlyMap<number, number> = new Map()
   #origin: TestOrigin | null = null
   #isWatched = false
@@ -108,8 +111,8 @@ export class StartedKafkaContainer implements AsyncDisposable {
     try {
       container.#origin = await findOrigin()
       container.#ports = await writeComposeFile(container.#directory, options)
-      options.logConsumer?.(await container.logs())
       await container.#launch()
+      options.logConsumer?.(await container.logs())
       if (options.login !== undefined) await container.#addUser(options.login)
 
       if (container.#origin !== null) container.#watch(container.#origin)
@@ -162,14 +165,13 @@ export class StartedKafkaContainer implements AsyncDisposable {
     return []
   }
 
-  /** The broker's output since its last start, and then its new output until it stops. */
-  logs(options: object = {}): Promise<Readable> {
+  /** The container's log since its last start, and then its new output until it stops. */
+  async logs(options: object = {}): Promise<Readable> {
     warnOfIgnored(Object.keys(options).map((name) => `the option ${name} of logs`))
     const stream = new PassThrough({ encoding: 'utf8' })
-    stream.write(this.#process?.stderr ?? '')
-    if (this.#stopped === null) this.#followers.push(stream)
-    else stream.end()
-    return Promise.resolve(stream)
+    if (this.#stopped === null) await this.#follow(stream)
+    else stream.end(this.#process?.stderr)
+    return stream
   }
 
   /**
@@ -208,6 +210,7 @@ export class StartedKafkaContainer implements AsyncDisposable {
   async restart(_options?: object): Promise<void> {
     await this.#exit()
     await this.#launch()
+    for (const stream of this.#followers.keys()) await this.#follow(stream)
   }
 
   /** Stops the broker and deletes its data. Safe to call twice. */
@@ -234,9 +237,23 @@ export class StartedKafkaContainer implements AsyncDisposable {
       await this.#request({ kind: 'stop' }).catch(() => this.#exit())
     } else await this.#exit()
 
-    for (const stream of this.#followers) stream.end()
+    for (const [stream, copied] of this.#followers) void copied.then(() => stream.end())
     removeDirectory(this.#directory)
     return { getId: () => this.getId(), copyArchiveFromContainer: this.copyArchiveFromContainer }
+  }
+
+  async #follow(stream: PassThrough): Promise<void> {
+    const log = await followLog(this.#socketPath, SERVICE)
+    // The start-up lines are always there, and later output must not keep this process alive.
+    await once(log, 'readable')
+    log.socket.unref()
+
+    const copied = copyFrames(log, Buffer.of(), { stdout: stream, stderr: stream })
+    // The process closes the connection when it stops.
+    this.#followers.set(
+      stream,
+      copied.catch(() => undefined),
+    )
   }
 
   #watch(origin: TestOrigin): void {
@@ -273,9 +290,6 @@ export class StartedKafkaContainer implements AsyncDisposable {
     if (this.#origin !== null) flags.push('--diagnosis-requests')
     const launched = this.#spawn(['compose', ...flags, '--timeout', `${timeoutMs}ms`])
     this.#process = launched
-    launched.child.stderr.on('data', (text: string) => {
-      for (const stream of this.#followers) if (!stream.destroyed) stream.write(text)
-    })
     const isReady = (): boolean => launched.stdout.includes('\n')
     await launched.waitUntil('start its broker', isReady, { intervalMs: READY_POLL_MS, timeoutMs })
     launched.unref()

@@ -8,11 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from confluent_kafka.admin import AdminClient
 
 import kafkette
 from kafkette import Cluster, KafketteError, KafketteWarning
-from kafkette.testcontainers import KafkaContainer
 
 
 def engine_pid(kafka: Cluster) -> int:
@@ -100,44 +98,3 @@ def test_ends_when_its_owner_is_killed_and_its_children_live(tmp_path: Path) -> 
         while is_running(engine):
             pass
     assert list(tmp_path.glob("kafkette-*")) == []
-
-
-def test_replaces_a_container() -> None:
-    with KafkaContainer().with_kraft().with_env("KAFKA_NUM_PARTITIONS", 4) as container:
-        address = f"{container.get_container_host_ip()}:{container.get_exposed_port(9093)}"
-        assert address == container.get_bootstrap_server()
-        topic = container.cluster.topic()
-        metadata = AdminClient({"bootstrap.servers": address}).list_topics(timeout=30)
-        assert len(metadata.topics[topic].partitions) == 4
-
-
-def test_binds_a_port_and_runs_commands_in_a_container() -> None:
-    with KafkaContainer() as first:
-        port = first.get_exposed_port(9093)
-    create = "kafka-topics --zookeeper localhost:2181 --create --topic $TOPIC --partitions 2"
-    container = KafkaContainer("confluentinc/cp-kafka:6.2.0").with_env("TOPIC", "orders")
-
-    with container.with_name("shop").with_bind_ports(9093, port):
-        assert container.get_bootstrap_server().endswith(f":{port}")
-        assert b"Kafka Server started" in container.get_logs()[0]
-        assert container.exec(["sh", "-c", f"{create} --replication-factor 1"]).exit_code == 0
-        listing = container.exec("kafka-topics --bootstrap-server localhost:9092 --list")
-        assert listing == (0, b"orders\n")
-        with pytest.raises(KafketteError, match="cannot run java"):
-            container.exec("java -version")
-    with pytest.raises(AttributeError, match="kafkette containers"):
-        container.with_network("shop")
-
-
-@pytest.mark.parametrize(("protocol", "release"), [(None, "3.5"), ("2.8", "2.8")])
-def test_selects_the_release_of_a_container(
-    protocol: str | None, release: str, capsys: pytest.CaptureFixture[str]
-) -> None:
-    container = KafkaContainer("confluentinc/cp-kafka:7.5.0")
-    container.with_env("KAFKA_LOG_SEGMENT_BYTES", 4096)
-    with container if protocol is None else container.with_protocol(protocol):
-        report = container.cluster.upgrade_check()
-
-    assert report["release"] == release
-    assert "log.segment.bytes" in report["findings"][0]["subject"]
-    assert release in capsys.readouterr().err

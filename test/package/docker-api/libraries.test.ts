@@ -1,11 +1,12 @@
 // Runs the suites in suites/ with the installed `kafkette containers`. Each uses a Testcontainers
 // library and a Kafka client as a user's tests would. Needs Java 25, Maven, Python, Go 1.27 and
 // Rust 1.100.
-import { symlinkSync } from 'node:fs'
+import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { installNpmPackages } from '../../../fixture/launch/npm-packages.ts'
 import { cacheDirectory } from '../../../src/real/data-directory.ts'
+import { TEST_CERTIFICATE, TEST_KEY, TEST_STORE } from '../../support/ports/test-certificate.ts'
 import { CORE } from '../../support/tiers/core-tests.ts'
 import { UserProject } from '../support/user-project.ts'
 
@@ -16,6 +17,9 @@ let project: UserProject
 beforeAll(async () => {
   project = await UserProject.shared(24)
   project.copy(SUITES)
+  project.write('secrets/certificate.pem', TEST_CERTIFICATE)
+  project.write('secrets/key.pem', TEST_KEY)
+  writeFileSync(join(project.path, 'secrets/store.p12'), Buffer.from(TEST_STORE, 'base64'))
 })
 
 /** The libraries read and write their settings in the home directory. */
@@ -78,6 +82,17 @@ describe('Testcontainers for Python', () => {
     expect(output).toMatch(PASSED)
     expect(output).toContain('postgres:17')
   })
+
+  it("passes the same tests with the real KafkaContainer and with Kafkette's", async () => {
+    const command = (module: string): string =>
+      `env PYTHONPATH=python:python/libraries:src CLASS_MODULE=${module} python3 -m unittest kafka_class`
+    project.copy('bindings/python/src', 'src')
+
+    expect(await runSuite(command('testcontainers.community.kafka'))).toMatch(/^OK$/m)
+    expect(
+      await project.run(`KAFKETTE_EXECUTABLE=kafkette ${command('kafkette.testcontainers')}`),
+    ).toMatch(/^OK$/m)
+  })
 })
 
 describe('Testcontainers for Node', () => {
@@ -98,6 +113,14 @@ describe('Testcontainers for Node', () => {
 
   it('runs a generic broker and a schema registry on a network', async () => {
     expect(await runTest('registry')).toMatch(PASSED)
+  })
+
+  it("passes the same tests with the real KafkaContainer and with Kafkette's", async () => {
+    const command = (module: string): string =>
+      `env CLASS_MODULE=${module} node --test-reporter=tap node/kafka-class.mjs`
+
+    expect(await runSuite(command('@testcontainers/kafka'))).toMatch(/^# pass 3$/m)
+    expect(await project.run(command('kafkette/testcontainers'))).toMatch(/^# pass 3$/m)
   })
 })
 

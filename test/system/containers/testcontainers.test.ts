@@ -65,7 +65,7 @@ it('applies the variables, runs tools, and keeps its data and port across a rest
   expect(await produce(container, 9093)).toMatchObject([{ baseOffset: '1' }])
   const logs = await container.logs()
   expect((await container.stop()).getId()).toBe(container.getId())
-  expect(await text(logs)).toContain('running as Kafka 3.9')
+  expect(await text(logs)).toMatch(/running as Kafka 3\.9.*\[KafkaServer id=1\] started/s)
   await expect(produce(container, 9093, { retry: { retries: 0 } })).rejects.toThrow('Connection')
 })
 

@@ -1,5 +1,6 @@
-"""The `kafkette start` process, and the requests to its control API."""
+"""The `kafkette start` or `kafkette compose` process, and the requests to its control API."""
 
+import atexit
 import http.client
 import json
 import os
@@ -20,7 +21,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from ._errors import KafketteError, KafketteWarning
 
-_START = ["start", "--json", "--control-port", "0", "--config"]
+_SERVE = ["--json", "--control-port", "0"]
 _METHODS = ("GET", "POST", "PUT", "DELETE")
 # The engine has shorter timeouts of its own. These apply only if it hangs.
 _HANG_SECONDS = 300.0
@@ -28,7 +29,7 @@ _STOP_SECONDS = 30.0
 _EXIT_SECONDS = 2.0
 _TAIL_LENGTH = 4000
 _MONOTONIC_EPOCH = time.time() - time.monotonic()
-_WARNING = re.compile(r"warning: (?:\[KAFKETTE_\w+\] )?(.*)")
+_WARNING = re.compile(r"(?: +|\S+ \| )?warning: (?:\[KAFKETTE_\w+\] )?(.*)")
 
 # Also keeps a cluster running after its last reference is gone.
 _running: set[Engine] = set()
@@ -70,9 +71,10 @@ class Engine:
     def __init__(
         self,
         options: Mapping[str, object],
-        variables: Mapping[str, str] | None = None,
-        flags: Sequence[str] = (),
+        compose: Sequence[str] | None = None,
+        files: Mapping[str, bytes] | None = None,
     ) -> None:
+        """With the flags in `compose`, `options` is a Compose file, which can mount `files`."""
         self.token = secrets.token_hex(16)
         self.options = options
         self._stderr_tail = ""
@@ -81,30 +83,34 @@ class Engine:
         self.is_stopped = False
         self.used_at = monotonic()
         try:
-            self.ready = self._start(options, variables or {}, flags)
+            self.ready = self._start(compose, files or {})
         except BaseException:
             self._cleanup.close()
             raise
 
-    def _start(
-        self, options: Mapping[str, object], variables: Mapping[str, str], flags: Sequence[str]
-    ) -> Any:
+    def _start(self, compose: Sequence[str] | None, files: Mapping[str, bytes]) -> Any:
         command = engine_command()
-        directory = Path(tempfile.mkdtemp(prefix="kafkette-"))
-        self._cleanup.callback(shutil.rmtree, directory, ignore_errors=True)
-        config, log = directory / "options.json", directory / "stderr"
-        config.write_text(json.dumps({"port": 0, **options}, allow_nan=False))
+        self._directory = Path(tempfile.mkdtemp(prefix="kafkette-"))
+        self._cleanup.callback(self._remove_directory)
+        config, log = self._directory / "options.json", self._directory / "stderr"
+
+        options = {"port": 0, **self.options} if compose is None else self.options
+        arguments = ["start", "--config"] if compose is None else ["compose", *compose, "--file"]
+        config.write_text(json.dumps(options, allow_nan=False))
+        for name, content in files.items():
+            (self._directory / name).write_bytes(content)
+
         # Unlike a pipe, a file cannot block the engine, and needs no thread to drain it.
         with log.open("wb") as stderr:
             self._stderr = self._cleanup.enter_context(log.open("rb", buffering=0))
             try:
                 self._process = subprocess.Popen(
-                    [*command, *_START, str(config), *flags],
+                    [*command, *arguments, str(config), *_SERVE],
                     bufsize=0,
                     stdin=subprocess.PIPE,
                     stdout=subprocess.PIPE,
                     stderr=stderr,
-                    env=self._environment(variables),
+                    env=self._environment(),
                     # After Ctrl-C, the tests' teardown still needs the cluster.
                     start_new_session=True,
                 )
@@ -114,7 +120,9 @@ class Engine:
         self._cleanup.callback(self._end_process)
         ready = self._read_ready_line()
         # The options may contain passwords, and a killed process could not remove them later.
-        shutil.rmtree(directory, ignore_errors=True)
+        config.unlink()
+        if not files:
+            self._remove_directory()
         for line in self._read_stderr().splitlines():
             if warning := _WARNING.match(line):
                 warnings.warn(warning[1], KafketteWarning, stacklevel=4)
@@ -122,15 +130,18 @@ class Engine:
                 print(line, file=sys.stderr)
         return ready
 
-    def _environment(self, variables: Mapping[str, str]) -> dict[str, str]:
+    def _remove_directory(self) -> None:
+        shutil.rmtree(self._directory, ignore_errors=True)
+
+    def _environment(self) -> dict[str, str]:
         inherited = {
             name: value
             for name, value in os.environ.items()
-            if not name.startswith("KAFKA_")
+            if not name.startswith(("KAFKA_", "COMPOSE_"))
             and name not in ("CLUSTER_ID", "NODE_OPTIONS", "FORCE_COLOR")
         }
         own = {"KAFKETTE_CONTROL_TOKEN": self.token, "KAFKETTE_LANGUAGE": "python", "NO_COLOR": "1"}
-        return {**inherited, **variables, **own}
+        return {**inherited, **own}
 
     def _read_ready_line(self) -> Any:
         assert self._process.stdout is not None
@@ -154,25 +165,6 @@ class Engine:
         text = self._stderr.readall().decode(errors="replace")
         self._stderr_tail = (self._stderr_tail + text)[-_TAIL_LENGTH:]
         return text
-
-    @property
-    def recent_output(self) -> str:
-        self.forward_stderr()
-        return self._stderr_tail
-
-    def run_command(
-        self, arguments: Sequence[str], variables: Mapping[str, str]
-    ) -> subprocess.CompletedProcess[bytes]:
-        """Runs another `kafkette` command, with both of its output streams in `stdout`."""
-        self.ensure_running()
-        return subprocess.run(
-            [*engine_command(), *arguments],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            env=self._environment(variables),
-            check=False,
-        )
 
     def forward_stderr(self) -> None:
         if not self._stderr.closed and (text := self._read_stderr()):
@@ -258,6 +250,12 @@ class Engine:
             self._process.kill()
             self._process.wait()
         self._process.stdout.close()
+
+
+@atexit.register
+def _remove_directories() -> None:
+    for engine in [*_running]:
+        engine._remove_directory()
 
 
 def _disown_engines() -> None:

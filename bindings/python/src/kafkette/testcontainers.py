@@ -1,143 +1,127 @@
 """A replacement for `testcontainers.kafka.KafkaContainer`, so that only the import changes."""
 
-import shlex
-from collections.abc import Sequence
-from typing import NamedTuple, NoReturn
+import re
+from typing import Any, Self
 
-from ._cluster import Cluster
-from ._engine import Engine
-from ._errors import KafketteError
+from ._container import Container, ExecResult, warn_of_ignored
 
-_CANNOT_RUN = 125
+__all__ = ["ExecResult", "KafkaContainer"]
 
 
-class ExecResult(NamedTuple):
-    exit_code: int
-    output: bytes
-
-
-class KafkaContainer:
-    """One broker with its data in memory.
+class KafkaContainer(Container):
+    """One broker, with the variables, listeners and start script of Testcontainers' class.
 
     The image is not pulled, but its tag selects the Kafka release. Without an image, the broker
     runs as the default release.
     """
 
-    def __init__(self, image: str = "confluentinc/cp-kafka", port: int = 9093) -> None:
-        self.image = image
-        self.port = port
-        self.kraft_enabled = True
-        self.env: dict[str, str] = {}
-        self.name: str | None = None
-        self._host_port = 0
-        self._engine: Engine | None = None
-        self._cluster: Cluster | None = None
+    TC_START_SCRIPT = "/tc-start.sh"
 
-    def with_kraft(self) -> KafkaContainer:
-        """The broker always runs in KRaft mode."""
+    def __init__(
+        self,
+        image: str = "confluentinc/cp-kafka",
+        port: int = 9093,
+        wait_strategy_check_string: str = r".*\[KafkaServer id=\d+\] started.*",
+        listener_name: str = "PLAINTEXT",
+        security_protocol: str = "PLAINTEXT",
+        **kwargs: Any,
+    ) -> None:
+        super().__init__(image, **kwargs)
+        self.port = port
+        self.listener_name = listener_name
+        self.security_protocol = security_protocol
+        self._broker_port = 9093 if port == 9092 else 9092
+        self.listeners = f"{listener_name}://0.0.0.0:{port},BROKER://0.0.0.0:{self._broker_port}"
+        self.security_protocol_map = f"BROKER:PLAINTEXT,{listener_name}:{security_protocol}"
+        self.kraft_enabled = False
+        self.cluster_id = "MkU3OEVBNTcwNTJENDM2Qk"
+        self.boot_command = ""
+        # Only subclasses read this, because `start` knows when the broker is ready.
+        self.wait_for = re.compile(wait_strategy_check_string)
+
+        self.with_exposed_ports(port).with_envs(
+            KAFKA_BROKER_ID=1,
+            KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS=0,
+            KAFKA_INTER_BROKER_LISTENER_NAME="BROKER",
+            KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=self.security_protocol_map,
+            KAFKA_LISTENERS=self.listeners,
+            KAFKA_LOG_FLUSH_INTERVAL_MESSAGES=10_000_000,
+            KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS=1,
+            KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1,
+            # The real class leaves these at 3 and 2, with which one broker has no transactions.
+            KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR=1,
+            KAFKA_TRANSACTION_STATE_LOG_MIN_ISR=1,
+        )
+        self._default_env = dict(self.env)
+
+    def with_kraft(self) -> Self:
+        """Without this call, a release before Kafka 4 responds to clients as in ZooKeeper mode."""
+        self.kraft_enabled = True
         return self
 
-    def with_protocol(self, release: str) -> KafkaContainer:
+    def with_protocol(self, release: str) -> Self:
         """Runs as this Kafka release, whatever the image's tag. Only Kafkette has this method."""
         return self.with_env("KAFKA_KAFKETTE_PROTOCOL_VERSION", release)
 
-    def with_cluster_id(self, cluster_id: str) -> KafkaContainer:
+    def with_cluster_id(self, cluster_id: str) -> Self:
+        self.cluster_id = cluster_id
         return self.with_env("CLUSTER_ID", cluster_id)
 
-    def with_name(self, name: str) -> KafkaContainer:
-        self.name = name
-        return self
-
-    def with_bind_ports(
-        self, container: int | str, host: int | str | None = None
-    ) -> KafkaContainer:
-        self._check_port(container)
-        self._host_port = int(host or 0)
-        return self
-
-    def with_exposed_ports(self, *ports: int | str) -> KafkaContainer:
-        for port in ports:
-            self._check_port(port)
-        return self
-
-    def with_env(self, key: str, value: object) -> KafkaContainer:
-        """`KAFKA_*` variables become broker settings."""
-        self.env[key] = str(value)
-        return self
-
-    def with_envs(self, **variables: object) -> KafkaContainer:
-        for key, value in variables.items():
-            self.with_env(key, value)
-        return self
-
-    def start(self, timeout: float = 30) -> KafkaContainer:
-        self.stop()
-        options = {
-            "storage": "memory",
-            "port": self._host_port,
-            "startTimeoutMs": round(timeout * 1000),
-        }
-        self._engine = Engine(options, self.env, [f"--image={self.image}"])
-        self._cluster = Cluster(self._engine)
-        return self
-
-    def stop(self, force: bool = True, delete_volume: bool = True) -> None:
-        if self._cluster is not None:
-            self._cluster.stop()
-
-    @property
-    def cluster(self) -> Cluster:
-        """The running cluster, for faults, waits and checks."""
-        if self._cluster is None:
-            raise KafketteError("STOPPED", "The container has not been started")
-        return self._cluster
-
     def get_bootstrap_server(self) -> str:
-        return self.cluster.bootstrap_servers
+        return f"{self.get_container_host_ip()}:{self.get_exposed_port(self.port)}"
 
-    def get_container_host_ip(self) -> str:
-        return self.get_bootstrap_server().rpartition(":")[0]
+    def start(self, timeout: float = 30) -> Self:
+        """Returns when the broker is ready. Raises `KafketteError` ENGINE_START otherwise."""
+        self.configure()
+        self._create()
+        self.tc_start()
+        self._run(["sh", self.TC_START_SCRIPT], timeout)
+        return self
 
-    def get_exposed_port(self, port: int | str) -> int:
-        self._check_port(port)
-        return int(self.get_bootstrap_server().rpartition(":")[2])
+    def configure(self) -> None:
+        """In KRaft mode, `listeners` and `security_protocol_map` replace their variables."""
+        if not self.kraft_enabled:
+            self.boot_command = "export KAFKA_ZOOKEEPER_CONNECT=localhost:2181"
+            return
 
-    def get_logs(self) -> tuple[bytes, bytes]:
-        """The lines with which Kafka reports its start, and the engine's latest warnings."""
-        engine = self._started_engine()
-        ready = "".join(f"{line}\n" for line in engine.ready["readyLines"])
-        return ready.encode(), engine.recent_output.encode()
-
-    def exec(self, command: str | Sequence[str]) -> ExecResult:
-        """Runs a command as an init script does. Raises if it needs another program."""
-        engine = self._started_engine()
-        words = shlex.split(command) if isinstance(command, str) else command
-        variables = [f"--env={name}={value}" for name, value in self.env.items()]
-
-        result = engine.run_command(
-            ["compose", "exec", "--no-input", *variables, "kafka", *words],
-            {"KAFKETTE_COMPOSE_SOCKET": engine.ready["containerSocket"]},
+        node_id = self.env["KAFKA_BROKER_ID"]
+        self.wait_for = re.compile(".*Kafka Server started.*")
+        self.env.setdefault("CLUSTER_ID", self.cluster_id)
+        self.with_envs(
+            KAFKA_CONTROLLER_LISTENER_NAMES="CONTROLLER",
+            KAFKA_CONTROLLER_QUORUM_VOTERS=f"{node_id}@localhost:9094",
+            KAFKA_NODE_ID=node_id,
+            KAFKA_PROCESS_ROLES="broker,controller",
         )
-        if result.returncode == _CANNOT_RUN:
-            raise KafketteError("UNSUPPORTED", result.stdout.decode(errors="replace").strip())
-        return ExecResult(result.returncode, result.stdout)
+        for key, value, controller in [
+            ("KAFKA_LISTENERS", self.listeners, "://0.0.0.0:9094"),
+            ("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", self.security_protocol_map, ":PLAINTEXT"),
+        ]:
+            given, self.env[key] = self.env[key], f"{value},CONTROLLER{controller}"
+            if given not in (self._default_env[key], value, self.env[key]):
+                warn_of_ignored(f"{key}; with_kraft uses listeners and security_protocol_map")
 
-    def __getattr__(self, name: str) -> NoReturn:
-        raise AttributeError(
-            f"This KafkaContainer has no {name}. To use the real class, restore its import, "
-            'and run the tests with "kafkette containers -- pytest"'
-        )
+    def tc_start(self) -> None:
+        """Writes the start script. A subclass can write its own, to advertise other listeners."""
+        if "KAFKA_ADVERTISED_LISTENERS" in self.env:
+            warn_of_ignored("KAFKA_ADVERTISED_LISTENERS; override tc_start to set it")
 
-    def _started_engine(self) -> Engine:
-        if self._engine is None:
-            raise KafketteError("STOPPED", "The container has not been started")
-        return self._engine
+        client = f"{self.listener_name}://{self.get_bootstrap_server()}"
+        broker = f"BROKER://$(hostname -i):{self._broker_port}"
+        lines = [
+            self.boot_command,
+            f"export KAFKA_ADVERTISED_LISTENERS={client},{broker}",
+            "/etc/confluent/docker/run",
+        ]
+        self.create_file("\n".join(lines).encode(), self.TC_START_SCRIPT)
 
-    def _check_port(self, port: int | str) -> None:
-        if str(port).removesuffix("/tcp") != str(self.port):
-            raise KafketteError("CONFIG", f"Only port {self.port} is exposed, not {port}")
+    def create_file(self, content: bytes, path: str) -> None:
+        if self._running is None:
+            self.with_copy_into_container(content, path)
+        else:
+            self.copy_into_container(content, path)
 
-    def __enter__(self) -> KafkaContainer:
+    def __enter__(self) -> Self:
         return self.start()
 
     def __exit__(self, kind: type[BaseException] | None, *rest: object) -> None:

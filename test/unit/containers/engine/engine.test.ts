@@ -229,29 +229,6 @@ describe('a Compose project', () => {
   })
 })
 
-it("serves a fixture's cluster on the ports of Testcontainers' modules, and on its own", async () => {
-  const { engine } = offlineEngine()
-  await engine.adoptCluster(
-    { brokers: [{ port: 20_001 }, { port: 20_002 }] } as unknown as Cluster,
-    IMAGE,
-  )
-
-  const { status, options } = engine.find('kafka')
-  const destinations = [...options.destinations!].map(([port, destination]) => [
-    port,
-    'address' in destination ? destination.address.port : destination.kind,
-  ])
-
-  expect(status).toBe('running')
-  expect(Object.fromEntries(destinations)).toEqual({
-    2181: 'zookeeper',
-    9092: 20_001,
-    9093: 20_001,
-    20_001: 20_001,
-    20_002: 20_002,
-  })
-})
-
 describe('the engine', () => {
   it('prints a line once for each image', () => {
     const { engine, printed } = offlineEngine()
