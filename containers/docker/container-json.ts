@@ -65,6 +65,10 @@ export function inspectContainer(container: Container): object {
       NetworkMode: options.networks[0] ?? BRIDGE,
       PortBindings: ports,
       AutoRemove: options.removesOnExit === true,
+      RestartPolicy: {
+        Name: options.restartPolicy?.name ?? 'no',
+        MaximumRetryCount: options.restartPolicy?.maxRetries ?? 0,
+      },
       LogConfig: { Type: 'json-file', Config: {} },
     },
     NetworkSettings: {
@@ -97,6 +101,7 @@ export function summarizeContainer(container: Container): object {
 
 function describeStatus({ status, exitCode, startedAt, health }: Container): string {
   if (startedAt === null) return 'Created'
+  if (status === 'restarting') return `Restarting (${exitCode})`
   if (status === 'exited') return `Exited (${exitCode})`
   if (status === 'restarting') return `Restarting (${exitCode})`
 

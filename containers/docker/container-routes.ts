@@ -38,7 +38,7 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
   app.get('/containers/json', reads(['all', 'limit', 'filters']), (request) => {
     const limit = Math.max(0, integer(request, 'limit') ?? 0)
     const listsAll = flag(request, 'all') || limit > 0 || filtersOf(request).has('status')
-    const listed = engine.containers.filter(({ isRunning }) => isRunning || listsAll)
+    const listed = engine.containers.filter((each) => isActive(each) || listsAll)
     return listed
       .filter(matcherOf(request, filters))
       .slice(-limit)
@@ -73,7 +73,7 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
     return hasStopped
   })
   action('restart', ['signal', 't'], async (container, request) => {
-    await container.restart(stopOf(container, request)[0])
+    await container.restart(...stopOf(container, request))
     engine.events.record(container, 'restart')
   })
   action('kill', ['signal'], (container, request) => kill(container, parameter(request, 'signal')))
@@ -99,10 +99,14 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
   })
   app.post('/containers/prune', reads(['filters']), async (request, reply) => {
     const selected = engine.containers.filter(matcherOf(request, filters))
-    const stopped = selected.filter(({ isRunning }) => !isRunning)
+    const stopped = selected.filter((each) => !isActive(each))
     await Promise.all(stopped.map((container) => engine.remove(container)))
     return reply.send({ ContainersDeleted: stopped.map(({ id }) => id), SpaceReclaimed: 0 })
   })
+}
+
+function isActive({ isRunning, status }: Container): boolean {
+  return isRunning || status === 'restarting'
 }
 
 function nameOf(request: FastifyRequest): string {

@@ -1,5 +1,6 @@
 import { json } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
+import { idOfName } from '../../../../containers/docker/container-json.ts'
 import {
   hostConfig,
   IDLE,
@@ -39,6 +40,13 @@ it('responds to each change of state as Docker does', async () => {
     ['stop?t=0', 204, 'exited', 137],
     ['start', 204, 'running', 0],
     ['stop?t=-1', 204, 'exited', 143],
+    ['start', 204, 'running', 0],
+    ['stop?t=soon', 400, 'running', 0],
+    ['stop?signal=SIGUSR1', 501, 'running', 0],
+    ['restart?signal=SIGUSR1', 501, 'running', 0],
+    ['stop?signal=SIGKILL', 204, 'exited', 137],
+    ['start', 204, 'running', 0],
+    ['stop?signal=2', 204, 'exited', 130],
   ] as const
 
   const results = []
@@ -83,6 +91,56 @@ it.each([
     expect(await json(response)).toEqual({ StatusCode })
   },
 )
+
+it.each([
+  [{ StopSignal: 'SIGKILL' }, 'stop', 137],
+  [{ StopSignal: '9' }, 'restart', 137],
+  [{ StopSignal: 'KILL' }, 'stop?signal=TERM', 143],
+  [{ StopSignal: 'SIGQUIT' }, 'stop', 143],
+  [{ StopTimeout: 0 }, 'stop', 137],
+  [{ StopTimeout: 0 }, 'stop?t=5', 143],
+  [{}, 'restart?signal=KILL', 137],
+  [{}, 'restart?signal=INT', 130],
+])('ends a container with %j after "%s" with the code %i', async (fields, action, exitCode) => {
+  const { engine, call, run } = await startOfflineDocker()
+  await run('kafka', IMAGE, {}, { ...IDLE, ...fields })
+  const exit = engine.find('kafka').nextExit
+
+  await call(`POST /containers/kafka/${action}`)
+
+  expect(await exit).toBe(exitCode)
+})
+
+it('waits for the removal of a container beyond its exits', async () => {
+  const { open, call } = await startWith('running')
+  const response = await open('POST /containers/kafka/wait?condition=removed')
+
+  await call('POST /containers/kafka/restart')
+  await call('DELETE /containers/kafka?force=1')
+
+  expect(await json(response)).toEqual({ StatusCode: 137 })
+})
+
+it('rejects an unknown condition of a wait', async () => {
+  const { call } = await startWith('running')
+
+  expect((await call('POST /containers/kafka/wait?condition=healthy')).status).toBe(400)
+})
+
+it('renames a container that is not running, to a name that is free', async () => {
+  const { engine, call } = await startWith('created')
+  const rename = async (name: string) =>
+    (await call(`POST /containers/${engine.containers[0]!.id}/rename?name=${name}`)).status
+
+  expect([await rename('kafka'), await rename('.'), await rename('Broker')]).toEqual([
+    409, 400, 204,
+  ])
+  expect(engine.find('Broker').spec.names).toContain('broker')
+  expect(engine.find('Broker').spec.names).not.toContain('kafka')
+
+  await call('POST /containers/Broker/start')
+  expect(await rename('kafka')).toBe(501)
+})
 
 describe('the description of a container', () => {
   it('has no process ID, and its published ports only while it runs', async () => {
@@ -131,7 +189,12 @@ describe('filters', () => {
       'my-kafka-2',
       'apache/kafka',
       {},
-      { ...IDLE, Labels: { suite: 'b' }, ...hostConfig('shop') },
+      {
+        ...IDLE,
+        Labels: { suite: 'b' },
+        ExposedPorts: { '53/udp': {} },
+        ...hostConfig('shop', [], { Binds: ['data:/data'] }),
+      },
     )
     await docker.call('POST /containers/create?name=zk', {
       Image: 'zookeeper',
@@ -154,6 +217,21 @@ describe('filters', () => {
       [{ name: ['kafka'] }, 'my-kafka-2 kafka'],
       [{ name: ['^/?kafka'] }, 'kafka'],
       [{ name: ['kafka$'] }, 'kafka'],
+      [{ name: ['^(kafka|other)$'] }, 'kafka'],
+      [{ name: ['^/my-.*\\d$'] }, 'my-kafka-2'],
+      [{ name: ['*kafka*'] }, ''],
+      [{ name: ['(.*.*){20}x'] }, ''],
+      [{ before: ['my-kafka-2'] }, 'kafka'],
+      [{ since: ['kafka'] }, 'my-kafka-2'],
+      [{ volume: ['data'] }, 'my-kafka-2'],
+      [{ volume: ['/data'] }, 'my-kafka-2'],
+      [{ expose: ['9092'] }, 'my-kafka-2 kafka'],
+      [{ expose: ['50-60/udp'] }, 'my-kafka-2'],
+      [{ expose: ['53'] }, ''],
+      [{ publish: ['9092'] }, ''],
+      [{ 'is-task': ['true'] }, ''],
+      [{ network: [idOfName('shop')] }, 'my-kafka-2'],
+      [{ ancestor: [`sha256:${idOfName(IMAGE)}`] }, 'kafka'],
       [{ label: ['suite'] }, 'my-kafka-2 kafka'],
       [{ label: ['suite=b'] }, 'my-kafka-2'],
       [{ label: ['suite', 'team=x=y'] }, 'kafka'],
@@ -179,6 +257,8 @@ describe('filters', () => {
   it.each([
     [{ isolation: ['hyperv'] }, 'does not support the filter "isolation"'],
     [{ toString: ['kafka'] }, 'does not support the filter "toString"'],
+    [{ expose: ['http'] }, 'Expected a port'],
+    [{ until: ['yesterday'] }, '"yesterday"'],
     [{ name: 'kafka' }, 'Invalid filters: name must be'],
   ])('are rejected if they are %j', async (filters, text) => {
     const { call } = await startOfflineDocker()
@@ -187,6 +267,33 @@ describe('filters', () => {
       status: 400,
       json: { message: expect.stringContaining(text) },
     })
+  })
+
+  it('apply before the limit, which includes containers that are not running', async () => {
+    const { call } = await startThree()
+    await call('POST /containers/kafka/kill')
+    const list = async (query: string) =>
+      (await call(`GET /containers/json?${query}`)).json.map(({ Names }: { Names: string[] }) =>
+        Names.join(),
+      )
+
+    expect(await list('limit=2')).toEqual(['/zk', '/my-kafka-2'])
+    expect(await list('limit=-1')).toEqual(['/my-kafka-2'])
+    expect(await list(`limit=1&${queryOf({ exited: ['137'] })}`)).toEqual(['/kafka'])
+  })
+
+  it.each([
+    [{ until: ['1h30m'] }, 0],
+    [{ until: ['2001-01-01T00:00:00Z'] }, 0],
+    [{ until: ['99999999999'] }, 1],
+    [{ 'label!': ['suite=a'] }, 0],
+    [{ 'label!': ['suite=b'] }, 1],
+  ])('that are %j let a prune remove %i containers', async (filters, count) => {
+    const { call } = await startThree()
+
+    const { json } = await call(`POST /containers/prune?${queryOf(filters)}`)
+
+    expect(json.ContainersDeleted).toHaveLength(count)
   })
 
   it('limit a prune, which spares running containers', async () => {

@@ -56,6 +56,31 @@ it.each([
   },
 )
 
+it('reads links, a shared network and a restart policy', () => {
+  const HostConfig = {
+    NetworkMode: 'container:zk',
+    Links: ['one', 'two:Second', '/three:/kafka/third'],
+    RestartPolicy: { Name: 'on-failure', MaximumRetryCount: 2 },
+  }
+
+  expect(optionsOf({ HostConfig })).toMatchObject({
+    networkOwner: 'zk',
+    links: new Map(Object.entries({ one: 'one', second: 'two', third: 'three' })),
+    restartPolicy: { name: 'on-failure', maxRetries: 2 },
+  })
+})
+
+it("reads an endpoint's links and fixed address, unless the network is disabled", () => {
+  const shop = { Links: ['zk:zoo'], IPAMConfig: { IPv4Address: '172.20.0.5' } }
+  const fields = { NetworkingConfig: { EndpointsConfig: { shop } } }
+
+  expect(optionsOf(fields)).toMatchObject({
+    links: new Map([['zoo', 'zk']]),
+    spec: { names: ['172.20.0.5'] },
+  })
+  expect(optionsOf({ ...fields, NetworkDisabled: true }).networks).toEqual(['none'])
+})
+
 describe('the published ports', () => {
   const on = (...ports: string[]) => ports.map((HostPort) => ({ HostPort }))
   const portsOf = (HostConfig: object) =>
@@ -133,7 +158,7 @@ it('mounts a path of this machine and a volume, and warns of a tmpfs', () => {
 })
 
 it.each([
-  [{ StopSignal: 'SIGKILL' }, []],
+  [{ StopSignal: 'SIGKILL', HostConfig: { RestartPolicy: { Name: 'no' } } }, []],
   [{ StopSignal: 'SIGQUIT' }, ['StopSignal SIGQUIT']],
   [{ HostConfig: { PortBindings: { '53/udp': [] } } }, ['the port 53/udp']],
   [{ HostConfig: { PortBindings: { 1: [{ HostIp: '0.0.0.0' }, { HostIp: '::' }] } } }, []],

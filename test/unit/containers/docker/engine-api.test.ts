@@ -141,6 +141,64 @@ describe('an archive', () => {
     expect(Buffer.from(entries[1]!.data!).toString()).toBe('a')
   })
 
+  it('keeps symbolic links, and gives a hard link the content of its file', async () => {
+    const { call, open } = await createTools()
+    const links = [
+      { header: { name: 'config/hard', size: 0, type: 'link', linkname: 'config/a.txt' } },
+      { header: { name: 'config/soft', size: 0, type: 'symlink', linkname: 'a.txt' } },
+      { header: { name: 'current', size: 0, type: 'symlink', linkname: 'config' } },
+    ] as const
+    const put = async () =>
+      (await call('PUT /containers/tools/archive?path=/srv', await packTar([file, ...links])))
+        .status
+    const copyOut = async (path: string) => {
+      const entries = await unpackTar(
+        await buffer(await open(`GET /containers/tools/archive?path=${path}`)),
+      )
+      return entries.map(
+        ({ header, data = [] }) => `${header.name}:${header.linkname || String(Buffer.from(data))}`,
+      )
+    }
+
+    expect([await put(), await put()]).toEqual([200, 200])
+    expect(await copyOut('/srv/config')).toEqual([
+      'config:',
+      'config/a.txt:a',
+      'config/hard:a',
+      'config/soft:a.txt',
+    ])
+    expect(await copyOut('/srv/current')).toEqual(['current:config'])
+    expect(await copyOut('/srv/current/.')).toEqual(['.:', './a.txt:a', './hard:a', './soft:a.txt'])
+    expect(await copyOut('/srv/current/hard')).toEqual(['hard:a'])
+  })
+
+  it.each([
+    ['true', 400],
+    ['false', 200],
+  ])(
+    'replaces a directory with a file, with noOverwriteDirNonDir=%s: %i',
+    async (value, status) => {
+      const { call } = await createTools()
+      await call('PUT /containers/tools/archive?path=/srv', await packTar([file]))
+
+      const route = `PUT /containers/tools/archive?path=/srv&noOverwriteDirNonDir=${value}`
+      const archive = await packTar([{ header: { name: 'config', size: 1 }, body: 'b' }])
+
+      expect((await call(route, archive)).status).toBe(status)
+    },
+  )
+
+  it.each([
+    ['/etc/kafka/secrets/', 200],
+    ['/etc/kafka', 200],
+    ['/etc/kafka/new.txt', 404],
+    ['/opt/kafka/config', 404],
+  ])("finds %s among the image's directories: %i", async (path, status) => {
+    const { open } = await createTools()
+
+    expect((await open(`HEAD /containers/tools/archive?path=${path}`)).statusCode).toBe(status)
+  })
+
   it('must not have a pipe, and a missing file is not found', async () => {
     const { call } = await createTools()
     const link = { header: { name: 'link', size: 0, type: 'fifo' } } as const

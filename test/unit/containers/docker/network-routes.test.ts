@@ -48,6 +48,23 @@ it('removes a network only if it is not predefined and has no running container'
   expect(await statusOf('GET /networks/shop')).toBe(404)
 })
 
+it.each([
+  [{ name: ['^(shop|host)$'] }, 'host shop'],
+  [{ type: ['custom'] }, 'shop'],
+  [{ dangling: ['true'] }, 'shop'],
+  [{ driver: ['bridge'] }, 'bridge shop'],
+  [{ scope: ['swarm'] }, ''],
+  [{ until: ['1h'] }, ''],
+])('lists the networks that match %j: "%s"', async (filters, names) => {
+  const { call } = await startWithNetwork()
+
+  const { json } = await call(
+    `GET /networks?filters=${encodeURIComponent(JSON.stringify(filters))}`,
+  )
+
+  expect(json.map(({ Name }: { Name: string }) => Name).join(' ')).toBe(names)
+})
+
 it('prunes the unused networks that match the filters', async () => {
   const { call } = await startWithNetwork()
   await call('POST /networks/create', { Name: 'billing' })

@@ -138,6 +138,13 @@ describe('the log', () => {
     expect(await text(response)).toBe(output)
   })
 
+  it('ends at the time "until" although the client follows it', async () => {
+    const { call } = await startTools()
+
+    expect((await call('GET /containers/tools/logs?stdout=1&follow=1&until=1')).status).toBe(200)
+    expect((await call('GET /containers/tools/logs?stdout=1&since=noon')).status).toBe(400)
+  })
+
   it('of a stopped container ends although the client follows it', async () => {
     const { call, log } = await startTools()
     log.write('stdout', 'old\n')
