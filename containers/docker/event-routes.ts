@@ -6,8 +6,10 @@ import { within } from '../../src/real/until.ts'
 import type { ContainerEvent } from '../engine/container-events.ts'
 import type { Engine } from '../engine/engine.ts'
 import { isImage, labelFilters, matcherOf, type Filters } from './filters.ts'
-import { reads } from './parameters.ts'
+import { reads, warn } from './parameters.ts'
 import { parameter, timeOf } from './requests.ts'
+
+const ACTION = /^(create|rename|(re)?start|(un)?pause|health_status.*|die|stop|destroy)$/
 
 const FILTERS: Filters<ContainerEvent> = {
   ...labelFilters((event) => event.attributes),
@@ -16,7 +18,10 @@ const FILTERS: Filters<ContainerEvent> = {
     throw new KafketteError('UNSUPPORTED', `Kafkette reports no events of the type "${value}"`)
   },
   scope: (value) => () => value === 'local',
-  event: (value) => (event) => `${event.action}:`.startsWith(`${value}:`),
+  event: (value, request) => {
+    if (!ACTION.test(value)) warn(request, `Kafkette reports no event "${value}"`)
+    return (event) => `${event.action}:`.startsWith(`${value}:`)
+  },
   container: (value) => (event) =>
     [event.id, event.attributes['name']].some((each) => each?.startsWith(value)),
   image: (value) => (event) => isImage(event.attributes['image'], value),

@@ -17,7 +17,7 @@ export const HARMLESS: Readonly<Record<string, string>> = {
   'The attach request selects the streams':
     'AttachStdin AttachStdout AttachStderr OpenStdin StdinOnce',
   'No image is stored, pulled or built':
-    'platform X-Registry-Auth authConfig ArgsEscaped OnBuild VolumeOptions.NoCopy size ' +
+    'platform X-Registry-Auth authConfig ArgsEscaped OnBuild VolumeOptions.NoCopy containers.size ' +
     'images.all images.filters images.shared-size images.digests images.manifests',
   'Only fromSrc uses it': 'images.repo images.message images.changes',
   'Every process and file belongs to root': 'User=root User=root:root User=0 User=0:0 copyUIDGID',
@@ -28,9 +28,10 @@ export const HARMLESS: Readonly<Record<string, string>> = {
     'Attachable networks.verbose networks.scope=local networks.Scope=local',
   'Only a stopped container is disconnected': 'networks.Force',
   'Docker ignores it in a request':
-    'ContainerIDFile NetworkID EndpointID Gateway IPAddress IPPrefixLen IPv6Gateway DNSNames ' +
-    'GlobalIPv6Address GlobalIPv6PrefixLen CheckDuplicate containers.Container containers.Detach ' +
-    'containerId execId networkId exec.hijack exec.stdin',
+    'ContainerIDFile NetworkID EndpointID EndpointConfig.Gateway EndpointsConfig.Gateway ' +
+    'IPAddress IPPrefixLen IPv6Gateway GlobalIPv6Address GlobalIPv6PrefixLen DNSNames ' +
+    'CheckDuplicate containers.Container containers.Detach containerId execId networkId ' +
+    'exec.hijack exec.stdin',
   'This value is the default':
     'MemorySwap=-1 MemorySwappiness=-1 PidsLimit=-1 Isolation=default ' +
     'networks.Driver=bridge IPAM.Driver=default EnableIPv4=true volumes.Driver=local ' +

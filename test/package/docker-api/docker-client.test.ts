@@ -26,6 +26,44 @@ docker ps --quiet >after-stop.txt
 docker ps --all --format '{{.Names}} {{.State}}' >stopped.txt
 `
 
+const OPTIONS_SCRIPT = `
+test -n "$DOCKER_HOST"
+idle='--detach --publish 29710-29790:9092 apache/kafka:4.1.0 sleep infinity'
+docker network create shop
+docker run --name one --network shop --volume data:/data --stop-signal KILL $idle
+docker run --name two $idle
+docker ps --filter 'name=^(one|two)$' --format '{{.Ports}}' >ports.txt
+
+mkdir config copy
+echo a=1 >config/a.properties
+ln config/a.properties config/hard
+ln -s a.properties config/soft
+docker cp config/a.properties one:/opt/kafka/config/
+docker cp config one:/opt/kafka/config
+docker cp one:/opt/kafka/config/config/. copy
+docker exec one cat /opt/kafka/config/a.properties >copied.txt
+(readlink copy/soft; cat copy/hard) >>copied.txt
+
+docker stop one
+docker stop --signal KILL two
+docker wait one two >codes.txt
+docker run --rm --interactive apache/kafka:4.1.0 true </dev/null
+docker container prune --force --filter until=0s
+docker volume rm data
+`
+
+it('applies options, and sends no parameter that causes a warning', async () => {
+  const project = await UserProject.shared()
+  project.write('options.sh', OPTIONS_SCRIPT)
+
+  const output = await project.run('HOME="$PWD" kafkette containers -- bash -e options.sh')
+
+  expect(output).not.toContain('warning:')
+  expect(new Set(project.read('ports.txt').match(/:297\d\d->9092/g)).size).toBe(2)
+  expect(project.read('copied.txt')).toBe('a=1\na.properties\na=1\n')
+  expect(project.read('codes.txt')).toBe('137\n137\n')
+})
+
 it('lists containers, prints their logs and runs commands in them', async () => {
   const project = await UserProject.shared()
   project.write('script.sh', SCRIPT)

@@ -24,13 +24,20 @@ beforeAll(async () => {
 
 /** The libraries read and write their settings in the home directory. */
 function runSuite(command: string, expectedCode = 0): Promise<string> {
-  return project.run(`HOME="$PWD" kafkette containers -- ${command}`, expectedCode)
+  return runWithoutIgnored(`HOME="$PWD" kafkette containers -- ${command}`, expectedCode)
+}
+
+/** The parameters that a library sends by default must not cause a warning. */
+async function runWithoutIgnored(script: string, expectedCode = 0): Promise<string> {
+  const output = await project.run(script, expectedCode)
+  expect(output).not.toMatch(/^(GET|POST|PUT|DELETE) \/.*warning: /m)
+  return output
 }
 
 describe('Testcontainers for Java', () => {
   /** Maven needs the real home directory for its repository. The POM moves that of the tests. */
   async function runTest(method: string): Promise<string> {
-    return project.run(`
+    return runWithoutIgnored(`
       export MAVEN_OPTS=-XX:TieredStopAtLevel=1
       kafkette containers -- mvn -B -f java test -Dtest=SuiteTest#${method}`)
   }

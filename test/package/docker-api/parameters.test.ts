@@ -1,5 +1,6 @@
 // Sends every parameter that the specification gives a served route. Each must be read, be in the table
 // of harmless parameters, or be reported by name, and the lists here record the reported ones.
+import { text } from 'node:stream/consumers'
 import { beforeAll, expect, it } from 'vitest'
 import { HARMLESS } from '../../../containers/docker/parameters.ts'
 import { startOfflineDocker } from '../../support/compose/docker-client.ts'
@@ -22,8 +23,9 @@ const WARNED: Readonly<Record<string, string>> = {
   'GET /networks/{}': 'scope',
   'POST /containers/create': `${RUNTIME_SETTINGS} ${below('NetworkingConfig.EndpointsConfig', ENDPOINT)}`,
   'POST /containers/{}/exec': 'Privileged User',
-  'POST /networks/create': 'ConfigFrom ConfigOnly Driver EnableIPv6 IPAM Ingress Internal Options Scope',
-  'POST /networks/{}/connect': below('EndpointConfig', `${ENDPOINT} Links`),
+  'POST /networks/create':
+    'ConfigFrom ConfigOnly Driver EnableIPv6 IPAM Ingress Internal Options Scope',
+  'POST /networks/{}/connect': below('EndpointConfig', ENDPOINT),
   'POST /volumes/create': 'ClusterVolumeSpec Driver DriverOpts',
 }
 const REJECTED: Readonly<Record<string, string>> = {
@@ -40,7 +42,7 @@ beforeAll(async () => {
 })
 
 it('has a decision for every query parameter, body field and filter', async () => {
-  const { call, printed } = await startOfflineDocker()
+  const { open, printed } = await startOfflineDocker()
   const warned = new Set<string>()
   const rejected = new Set<string>()
 
@@ -48,8 +50,8 @@ it('has a decision for every query parameter, body field and filter', async () =
     // A list of events would stay open.
     const start = route.replace('{}', 'absent') + (route === 'GET /events' ? '?until=1&' : '?')
     for (const { query = '', body } of specification.inputsOf(route)) {
-      const { json } = await call(start + query, body)
-      const [, name] = /does not support (?:the filter )?"(.*?)"/.exec(json?.message ?? '') ?? []
+      const response = await text(await open(start + query, body))
+      const [, name] = /does not support (?:the filter )?\\"(.*?)\\"/.exec(response) ?? []
       if (name !== undefined) rejected.add(`${route} ${name}`)
 
       for (const line of printed.splice(0)) {

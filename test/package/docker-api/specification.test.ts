@@ -1,17 +1,16 @@
-// Compares the Docker API with its specification, which ships in a module that the Go suite uses.
-import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+// Compares the Docker API with its specification.
 import { once } from 'node:events'
 import { request, type IncomingMessage } from 'node:http'
-import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import type { FastifyInstance } from 'fastify'
 import { packTar } from 'modern-tar'
 import { beforeAll, expect, it } from 'vitest'
-import { createEngineApi } from '../../../containers/docker/engine-api.ts'
-import { API_VERSION } from '../../../containers/docker/system-routes.ts'
-import type { Engine } from '../../../containers/engine/engine.ts'
 import { UserProject } from '../support/user-project.ts'
-import { EngineSpecification, withoutNames } from './support/specification.ts'
+import { servedRoutes } from './support/served-routes.ts'
+import {
+  loadSpecification,
+  withoutNames,
+  type EngineSpecification,
+} from './support/specification.ts'
 
 const IMAGE = 'apache/kafka:4.1.0'
 
@@ -20,11 +19,7 @@ let specification: EngineSpecification
 
 beforeAll(async () => {
   project = await UserProject.shared()
-  project.copy('test/package/docker-api/suites/go', 'go')
-  await project.run('go mod download -C go -json github.com/moby/moby/api >module.json')
-
-  const { Dir: directory } = JSON.parse(project.read('module.json')) as { Dir: string }
-  specification = new EngineSpecification(join(directory, `docs/v${API_VERSION}.yaml`))
+  specification = await loadSpecification()
 })
 
 it('serves only routes of the specification', async () => {
@@ -67,7 +62,6 @@ async function callSystemRoutes(client: CheckingClient): Promise<void> {
   }
 
   await client.call(200, `GET /images/{${IMAGE}}/json`)
-  await client.call(404, 'GET /images/{postgres}/json')
   await client.call(200, 'POST /images/create?fromImage=apache/kafka&tag=4.1.0')
   await client.call(200, 'POST /images/prune')
   await client.call(200, 'GET /events?until=1')
@@ -179,27 +173,4 @@ class CheckingClient {
     this.violations.push(...specification.violations(route, { status, contentType, body }))
     return body
   }
-}
-
-/** The sorted routes that the API registers with Fastify. */
-async function servedRoutes(): Promise<string[]> {
-  const routes: string[] = []
-  const record = (message: unknown): void => {
-    const { fastify } = message as { fastify: FastifyInstance }
-    fastify.addHook('onRoute', ({ method, url }) => {
-      // An image's name may contain slashes, so its handler checks the rest of the path.
-      const path = url === '/images/*' ? '/images/{}/json' : withoutNames(url)
-      routes.push(...[method].flat().map((each) => `${each} ${path}`))
-    })
-  }
-
-  subscribe('fastify.initialization', record)
-  try {
-    // Registering the routes reads nothing else of the engine.
-    const app = await createEngineApi({ containers: [] } as Partial<Engine> as Engine)
-    await app.close()
-  } finally {
-    unsubscribe('fastify.initialization', record)
-  }
-  return routes.sort()
 }

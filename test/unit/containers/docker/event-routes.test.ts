@@ -39,8 +39,11 @@ it('streams only later events by default, until the client disconnects', async (
   await expect.poll(() => engine.events.listenerCount('event')).toBe(0)
 })
 
-it('rejects the events of other objects than containers', async () => {
-  const { call } = await startOfflineDocker()
+it('rejects other objects than containers, and warns of an event that never occurs', async () => {
+  const { call, open, printed } = await startOfflineDocker()
+
+  await open(`GET /events?until=1&${queryOf({ event: ['oom', 'restart'] })}`)
+  expect(printed).toEqual(['warning: Kafkette reports no event "oom"'])
 
   expect((await call(`GET /events?${queryOf({ type: ['network'] })}`)).status).toBe(501)
 })
