@@ -103,7 +103,6 @@ function describeStatus({ status, exitCode, startedAt, health }: Container): str
   if (startedAt === null) return 'Created'
   if (status === 'restarting') return `Restarting (${exitCode})`
   if (status === 'exited') return `Exited (${exitCode})`
-  if (status === 'restarting') return `Restarting (${exitCode})`
 
   const seconds = Math.round((Date.now() - startedAt.getTime()) / 1000)
   const detail = status === 'paused' ? 'Paused' : health
