@@ -24,16 +24,7 @@ import { removeAnonymousVolumes } from './volume-routes.ts'
 export function addContainerRoutes(app: FastifyInstance, engine: Engine, networks: Networks): void {
   const filters = containerFilters(engine)
   const find = (request: FastifyRequest): Container => engine.find(parameter(request, 'id'))
-  /** `change` returns false if the container was already in that state. */
-  const action = (
-    name: string,
-    query: readonly string[],
-    change: (container: Container, request: FastifyRequest) => unknown,
-  ): void => {
-    app.post(`/containers/:id/${name}`, reads(query), async (request, reply) =>
-      reply.code((await change(find(request), request)) === false ? 304 : 204).send(),
-    )
-  }
+  addActionRoutes(app, engine)
 
   app.get('/containers/json', reads(['all', 'limit', 'filters']), (request) => {
     const limit = Math.max(0, integer(request, 'limit') ?? 0)
@@ -64,23 +55,6 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
     return reply.code(201).send({ Id: container.id, Warnings: warningsOf(request) })
   })
 
-  const stopOf = (container: Container, request: FastifyRequest): [number, number] =>
-    stopArguments(container, parameter(request, 'signal'), integer(request, 't'))
-  action('start', [], (container) => container.start())
-  action('stop', ['signal', 't'], async (container, request) => {
-    const hasStopped = await container.stop(...stopOf(container, request))
-    if (hasStopped) engine.events.record(container, 'stop')
-    return hasStopped
-  })
-  action('restart', ['signal', 't'], async (container, request) => {
-    await container.restart(...stopOf(container, request))
-    engine.events.record(container, 'restart')
-  })
-  action('kill', ['signal'], (container, request) => kill(container, parameter(request, 'signal')))
-  action('pause', [], (container) => container.pause())
-  action('unpause', [], (container) => container.resume())
-  action('rename', ['name'], (container, request) => rename(engine, container, nameOf(request)))
-
   app.post('/containers/:id/wait', reads(['condition']), async (request, reply) => {
     const exit = waitFor(engine, find(request), parameter(request, 'condition') || 'not-running')
 
@@ -105,6 +79,38 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
   })
 }
 
+function addActionRoutes(app: FastifyInstance, engine: Engine): void {
+  /** `change` returns false if the container was already in that state. */
+  const action = (
+    name: string,
+    query: readonly string[],
+    change: (container: Container, request: FastifyRequest) => unknown,
+  ): void => {
+    app.post(`/containers/:id/${name}`, reads(query), async (request, reply) =>
+      reply
+        .code((await change(engine.find(parameter(request, 'id')), request)) === false ? 304 : 204)
+        .send(),
+    )
+  }
+
+  const stopOf = (container: Container, request: FastifyRequest): [number, number] =>
+    stopArguments(container, parameter(request, 'signal'), integer(request, 't'))
+  action('start', [], (container) => container.start())
+  action('stop', ['signal', 't'], async (container, request) => {
+    const hasStopped = await container.stop(...stopOf(container, request))
+    if (hasStopped) engine.events.record(container, 'stop')
+    return hasStopped
+  })
+  action('restart', ['signal', 't'], async (container, request) => {
+    await container.restart(...stopOf(container, request))
+    engine.events.record(container, 'restart')
+  })
+  action('kill', ['signal'], (container, request) => kill(container, parameter(request, 'signal')))
+  action('pause', [], (container) => container.pause())
+  action('unpause', [], (container) => container.resume())
+  action('rename', ['name'], (container, request) => rename(engine, container, nameOf(request)))
+}
+
 function isActive({ isRunning, status }: Container): boolean {
   return isRunning || status === 'restarting'
 }
@@ -118,9 +124,10 @@ async function chooseHostPort({ containers }: Engine, given: string): Promise<st
   const [, first, last = ''] = /^(\d+)-(\d+)$/.exec(given) ?? []
   if (first === undefined) return given
 
-  const taken = containers.flatMap(({ spec }) => spec.ports.map(({ published }) => published))
+  const ports = containers.flatMap(({ spec }) => spec.ports)
+  const taken = new Set(ports.map(({ published }) => published))
   for (let port = parsePort(first); port <= parsePort(last); port += 1) {
-    if (!taken.includes(port) && (await isFree(LOOPBACK, port))) return String(port)
+    if (!taken.has(port) && (await isFree(LOOPBACK, port))) return String(port)
   }
   throw new KafketteError('CONTAINER_STATE', `No host port of the range ${given} is free`)
 }

@@ -28,7 +28,7 @@ const NANOSECONDS_PER_MS = 1e6
 const DEFAULT_HEALTH_MS = 30_000
 const DEFAULT_RETRIES = 3
 const LARGEST_PORT = 65_535
-const MOUNT_TYPES = ['bind', 'volume']
+const MOUNT_TYPES = new Set(['bind', 'volume'])
 const RESTART_POLICIES = ['', 'no', 'on-failure', 'always', 'unless-stopped'] as const
 const NAME = /^[a-zA-Z0-9][\w.-]+$/
 /** A Windows path has a colon of its own. */
@@ -163,7 +163,7 @@ export function valueWarningsOf({ StopSignal: signal, HostConfig: host }: Create
     ...[...addresses]
       .filter((address) => !['', '::'].includes(address) && !isLocalHost(address))
       .map((address) => `HostIp ${address}: ports are published on 127.0.0.1`),
-    ...host.Mounts.filter(({ Type }) => !MOUNT_TYPES.includes(Type)).map(
+    ...host.Mounts.filter(({ Type }) => !MOUNT_TYPES.has(Type)).map(
       ({ Type, Target }) => `the ${Type} mount at ${Target}: there is no container runtime`,
     ),
   ].map((text) => `ignoring ${text}`)

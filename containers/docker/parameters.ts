@@ -39,7 +39,7 @@ export const HARMLESS: Readonly<Record<string, string>> = {
 }
 
 /** With a warning, these requests would remove the container, or pull instead of importing. */
-const REJECTED = ['containers.link', 'images.fromSrc']
+const REJECTED = new Set(['containers.link', 'images.fromSrc'])
 
 const harmless = Object.values(HARMLESS).flatMap((entries) => entries.split(' '))
 const reports = new WeakMap<FastifyRequest, { engine: Engine; warnings: string[] }>()
@@ -79,7 +79,7 @@ export function checkParameters(request: FastifyRequest, engine: Engine): void {
   const unread = [...new Set(findUnread(given, { type: 'object', entries }, [resource]))]
   const names = (paths: string[]): string =>
     paths.join(', ').replaceAll(/(?<=^| )\w+\.(HostConfig\.)?/g, '')
-  const rejected = unread.filter((path) => REJECTED.includes(path))
+  const rejected = unread.filter((path) => REJECTED.has(path))
   if (rejected.length > 0)
     throw new KafketteError(
       'UNSUPPORTED',
@@ -110,7 +110,8 @@ function findUnread(value: unknown, schema: Schema, path: readonly string[]): st
 
   return Object.entries(value).flatMap(([name, field]) => {
     const inner = [...path, name]
-    if (Object.hasOwn(entries, name)) return findUnread(field, entries[name]!, inner)
+    const read = Object.hasOwn(entries, name) ? entries[name] : undefined
+    if (read !== undefined) return findUnread(field, read, inner)
     return hasEffect(field, inner) ? inner.join('.') : []
   })
 }
