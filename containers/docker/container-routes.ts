@@ -40,8 +40,9 @@ export function addContainerRoutes(app: FastifyInstance, engine: Engine, network
 
   app.post('/containers/create', reads(['name'], CREATE_REQUEST), async (request, reply) => {
     const body = bodyOf(request, CREATE_REQUEST)
-    for (const binding of Object.values(body.HostConfig.PortBindings).flat())
-      binding.HostPort = await chooseHostPort(engine, binding.HostPort)
+    const bindings = Object.values(body.HostConfig.PortBindings).flat()
+    for (const binding of bindings)
+      binding.HostPort = await chooseHostPort(engine, binding.HostPort, bindings)
 
     const options = containerOptionsOf(body, nameOf(request), (each) => networks.find(each).name)
     for (const [name, labels] of options.volumes) engine.volumes.create(name, labels)
@@ -120,14 +121,20 @@ function nameOf(request: FastifyRequest): string {
 }
 
 /** Replaces a range such as `9092-9099` with its first free port. Throws `KafketteError`. */
-async function chooseHostPort({ containers }: Engine, given: string): Promise<string> {
+async function chooseHostPort(
+  engine: Engine,
+  given: string,
+  ownBindings: readonly { readonly HostPort: string }[],
+): Promise<string> {
   const [, first, last = ''] = /^(\d+)-(\d+)$/.exec(given) ?? []
   if (first === undefined) return given
 
-  const ports = containers.flatMap(({ spec }) => spec.ports)
-  const taken = new Set(ports.map(({ published }) => published))
+  // A container that has not started does not listen yet.
+  const isReserved = (port: number): boolean =>
+    ownBindings.some(({ HostPort }) => HostPort === String(port)) ||
+    engine.containers.some(({ spec }) => spec.ports.some(({ published }) => published === port))
   for (let port = parsePort(first); port <= parsePort(last); port += 1) {
-    if (!taken.has(port) && (await isFree(LOOPBACK, port))) return String(port)
+    if ((await isFree(LOOPBACK, port)) && !isReserved(port)) return String(port)
   }
   throw new KafketteError('CONTAINER_STATE', `No host port of the range ${given} is free`)
 }

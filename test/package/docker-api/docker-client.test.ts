@@ -31,7 +31,7 @@ test -n "$DOCKER_HOST"
 idle='--detach --publish 29710-29790:9092 apache/kafka:4.1.0 sleep infinity'
 docker network create shop
 docker run --name one --network shop --volume data:/data --stop-signal KILL $idle
-docker run --name two $idle
+docker run --name two --publish 29710-29790:8080 $idle
 docker ps --filter 'name=^(one|two)$' --format '{{.Ports}}' >ports.txt
 
 mkdir config copy
@@ -59,7 +59,7 @@ it('applies options, and sends no parameter that causes a warning', async () => 
   const output = await project.run('HOME="$PWD" kafkette containers -- bash -e options.sh')
 
   expect(output).not.toContain('warning:')
-  expect(new Set(project.read('ports.txt').match(/:297\d\d->9092/g)).size).toBe(2)
+  expect(new Set(project.read('ports.txt').match(/:297\d\d(?=->)/g)).size).toBe(3)
   expect(project.read('copied.txt')).toBe('a=1\na.properties\na=1\n')
   expect(project.read('codes.txt')).toBe('137\n137\n')
 })

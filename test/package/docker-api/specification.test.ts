@@ -64,7 +64,6 @@ async function callSystemRoutes(client: CheckingClient): Promise<void> {
   await client.call(200, `GET /images/{${IMAGE}}/json`)
   await client.call(200, 'POST /images/create?fromImage=apache/kafka&tag=4.1.0')
   await client.call(200, 'POST /images/prune')
-  await client.call(200, 'GET /events?until=1')
 
   await client.call(201, 'POST /volumes/create', { Name: 'data' })
   await client.call(200, 'GET /volumes/{data}')
@@ -81,6 +80,8 @@ async function createContainer(client: CheckingClient): Promise<void> {
   }
   await client.call(201, 'POST /containers/create?name=first', definition)
   await client.call(204, 'POST /containers/{first}/rename?name=broker')
+  const renames = encodeURIComponent('{"event":["rename"]}')
+  await client.call(200, `GET /events?until=0s&filters=${renames}`)
   await client.call(409, 'POST /containers/create?name=broker', definition)
   await client.call(400, 'POST /containers/create', { Image: 1 })
   await client.call(200, 'GET /containers/{broker}/json')
