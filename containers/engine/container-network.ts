@@ -75,12 +75,13 @@ export class ContainerNetwork {
       for (const name of names) routes.set(name, CLOSED)
 
       const known = neighbour.project?.plan.network.routesOf({ service: neighbour.spec }) ?? {}
+      const isLocal = neighbour !== own && neighbour.address === own.address
+      const hosts = isLocal ? [...names, ...LOCAL_HOSTS] : names
       for (const [address, route] of Object.entries(known)) {
-        const host = address.replace(/:\d+$/, '')
+        const [, host = '', port = ''] = /^(.*?)(:\d+)?$/.exec(address) ?? []
         if (names.includes(host)) routes.set(address, route)
-        if (host !== own.address || neighbour === own) continue
-
-        for (const local of LOCAL_HOSTS) routes.set(address.replace(host, local), route)
+        // The neighbour's own plan knows neither its links nor who shares its network.
+        if (host === neighbour.address) for (const each of hosts) routes.set(each + port, route)
       }
     }
     return Object.fromEntries(routes)

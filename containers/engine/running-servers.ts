@@ -171,11 +171,15 @@ export class RunningServers implements ServerAccess {
 
   /** Prefers a running server, because any broker of a cluster can serve its ZooKeeper address. */
   #findServer(address: ProgramAddress): { project: RunningProject; target: ServerTarget } | null {
-    const isReachable = this.#network.find(this.#own, address.host) !== undefined
+    const named = this.#network.find(this.#own, address.host)
+    const isReachable = named !== undefined
+    // No plan knows the alias of a link.
+    const isLink = isReachable && this.#own.links.has(address.host.toLowerCase())
+    const known = isLink ? { ...address, host: named.address } : address
     const found = this.#projects().flatMap((project) => {
       if (!isReachable && project !== this.#own.project) return []
 
-      const target = findTarget(project.plan, this.#own.spec, address)
+      const target = findTarget(project.plan, this.#own.spec, known)
       return 'server' in target ? [{ project, target }] : []
     })
 

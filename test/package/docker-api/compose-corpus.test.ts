@@ -116,6 +116,22 @@ async function runBothRoutes(file: string, sample: Sample, probe: string) {
   return { compose, containers }
 }
 
+/** Leaves out the two differences that docs/reference/docker-api.md states. */
+function comparable(details: object | undefined, file: string): unknown {
+  const source = readFileSync(join(ROOT, CORPUS, file), 'utf8')
+  const replacesZooKeeper = /ZOOKEEPER_CONNECT/.test(source)
+  const hasUnusedRegistry = /redpanda/.test(source) && !readSample(file)['x-expect']?.registry
+
+  return JSON.parse(JSON.stringify(details ?? null), (name, value: unknown) => {
+    if (hasUnusedRegistry && name === '_schemas') return undefined
+    if (!replacesZooKeeper) return value
+    if (name === 'process.roles' || name === 'sasl.mechanism.controller.protocol') return undefined
+    return name === 'listener.security.protocol.map'
+      ? String(value).replace(/,CONTROLLER:\w+/, '')
+      : value
+  })
+}
+
 it('states the result or the error of each file', () => {
   expect([...listFiles('x-expect'), ...listFiles('x-error')].toSorted()).toEqual(FILES.toSorted())
   expect(FILES.length).toBeGreaterThanOrEqual(30)
@@ -131,7 +147,7 @@ it.each(listFiles('x-expect'))('gives the stated result on both routes for %s', 
     expect.soft(outcome, `kafkette ${route} printed:\n${output}\n`).toEqual(expected)
   }
   expect(containers.outcome).toEqual(compose.outcome)
-  expect(containers.details).toEqual(compose.details)
+  expect(comparable(containers.details, file)).toEqual(comparable(compose.details, file))
 })
 
 it.each(listFiles('x-error'))('fails with the stated error on both routes for %s', async (file) => {

@@ -60,6 +60,8 @@ it('forwards the ports of socat to other containers, and not to this machine', a
   expect((await admin.describeCluster()).brokers).toHaveLength(1)
   expect(await exec('ambassador', 'grep -c :07D0 /proc/net/tcp')).toMatchObject({ output: '1\n' })
 
+  expect(await exec('ambassador', 'nc -z kafka-1 9092')).toMatchObject({ exitCode: 0 })
+
   const socket = connect(await portOf('ambassador', 2001), '127.0.0.1')
   await new Promise((resolve) => socket.on('error', resolve).on('close', resolve).resume())
   expect(connections).toBe(0)
