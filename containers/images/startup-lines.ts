@@ -76,7 +76,7 @@ export function nodeLines(node: StartedNode): LogLine[] {
     [isController && since('3.3'), SOCKETS, `[SocketServer listenerType=CONTROLLER, nodeId=${id}] Enabling request processing.`],
     [isController, acceptor, awaiting(node, 'controller')],
     [isKRaft && isBroker, BROKER, `[BrokerServer id=${id}] Starting broker`],
-    [isKRaft, channel, recordedController(node, since)],
+    [isKRaft && (isBroker || since('3.7')), channel, recordedController(node, since)],
     [isBroker && !since('3.5'), acceptor, awaiting(node, 'broker')],
     [isZk, 'kafka.zk.KafkaZkClient', `Registered broker ${id} at path /brokers/ids/${id} with addresses: ${advertised.join()}`],
     [isKRaft && isBroker, lifecycle, `[BrokerLifecycleManager id=${id}] Successfully registered broker ${id}`],
@@ -192,8 +192,8 @@ function advertisedBy({ properties, hostname }: StartedServer): ImageListener[] 
     .map((listener) => ({ ...listener, host: listener.host || hostname }))
 }
 
-/** Gives no message for a quorum of several voters, because any of them may be the leader. */
-function recordedController(node: StartedNode, since: Since): string[] {
+/** Names no node for a quorum of several voters, because any of them may be the leader. */
+function recordedController(node: StartedNode, since: Since): string {
   const isZk = node.origin === 'zookeeper'
   const { controller = node } = node
   const voters = isZk
@@ -201,13 +201,14 @@ function recordedController(node: StartedNode, since: Since): string[] {
         .filter(({ name }) => name === interBrokerListener(controller.properties))
         .map(({ host, port }) => `${idOf(controller)}@${host}:${port}`)
     : splitList(node.properties['controller.quorum.voters'])
-  if (voters.length !== 1) return []
+
+  const mode = since('3.8') ? `${isZk ? 'ZK' : 'KRaft'} ` : ''
+  const text = `Recorded new ${mode}controller, from now on will use ${since('3.4') ? 'node' : 'broker'}`
+  if (voters.length !== 1) return text
 
   const [id, address] = voters.join().split('@')
   const rack = (isZk && controller.properties['broker.rack']) || 'null'
-  const mode = since('3.8') ? `${isZk ? 'ZK' : 'KRaft'} ` : ''
-  const target = `${since('3.4') ? 'node' : 'broker'} ${address} (id: ${id} rack: ${rack}${since('4.0') ? ' isFenced: false' : ''})`
-  return [`Recorded new ${mode}controller, from now on will use ${target}`]
+  return `${text} ${address} (id: ${id} rack: ${rack}${since('4.0') ? ' isFenced: false' : ''})`
 }
 
 function idOf({ properties }: StartedServer): string {

@@ -76,6 +76,17 @@ describe('a KRaft node', () => {
     expect(log('broker')).not.toMatch(/ControllerServer|CONTROLLER|on 0.0.0.0:9093/)
   })
 
+  it('does not name the leader of several voters', async () => {
+    const voters = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@kafka:9093,2@other:9093' }
+    const node = (id: number) => {
+      const { image, environment } = kraft('apache/kafka:4.0.0', 'broker,controller', id)
+      return { image, environment: { ...environment, ...voters } }
+    }
+    const log = await start({ kafka: node(1), other: node(2) })
+
+    expect(log()).toContain('KRaft controller, from now on will use node (kafka.server.')
+  })
+
   it.each([
     ['confluentinc/cp-kafka:7.9.0', 1],
     ['confluentinc/cp-kafka:8.1.0', 2],
