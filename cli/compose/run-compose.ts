@@ -102,18 +102,11 @@ export async function startProject(
       process.stderr.write(`dashboard at ${url}\n`)
   }
 
-  const { bootstrapServers, connectUrl, schemaRegistryUrl } = addressesOf(plan)
   const { ready, env, banner, secretEnv } = announceControl(plan, served, control.token)
   const startMs = Math.round(performance.now() - startedMs)
   return {
     ready: { ...readyInfo(plan, running), ...ready, containerSocket: engineEnv[SOCKET_VARIABLE] },
-    env: {
-      ...(bootstrapServers !== undefined && bootstrapVariables(bootstrapServers)),
-      ...(connectUrl !== undefined && { KAFKA_CONNECT_URL: connectUrl }),
-      ...(schemaRegistryUrl !== undefined && { SCHEMA_REGISTRY_URL: schemaRegistryUrl }),
-      ...env,
-      ...engineEnv,
-    },
+    env: { ...addressVariables(plan), ...env, ...engineEnv },
     secretEnv,
     banner: `${colors.green('ready')}  in ${startMs} ms\n${describeAddresses(plan, running)}${banner}`,
     failure: running.failure,
@@ -125,6 +118,15 @@ export async function startProject(
     }),
     afterCommand: (result) => engine.exitCodeAfter(result),
     stop,
+  }
+}
+
+function addressVariables(plan: ProjectPlan): Record<string, string> {
+  const { bootstrapServers, connectUrl, schemaRegistryUrl } = addressesOf(plan)
+  return {
+    ...(bootstrapServers !== undefined && bootstrapVariables(bootstrapServers)),
+    ...(connectUrl !== undefined && { KAFKA_CONNECT_URL: connectUrl }),
+    ...(schemaRegistryUrl !== undefined && { SCHEMA_REGISTRY_URL: schemaRegistryUrl }),
   }
 }
 
