@@ -90,8 +90,10 @@ export function checkCommand(draft: Draft, restrictions: readonly Restriction[])
   if (draft.service.isLaunch === true || DEFAULT_COMMAND.test(text)) return
 
   if (draft.service.runsCommand !== true) {
-    checkScript(draft, 'the command', text, restrictions)
-    return draft.warn('the command is not executed, so its other effects are missing')
+    const { launchStop } = draft.service
+    const stop = launchStop === undefined ? '' : ` (${launchStop})`
+    checkScript(draft, `the command${stop}`, text, restrictions)
+    return draft.warn(`the command is not executed, so its other effects are missing${stop}`)
   }
 
   checkExecuted(draft, 'the command', text, restrictions)

@@ -21,6 +21,8 @@ export interface ServiceDefinition {
   readonly runsCommand?: boolean
   /** Whether a shell has run the command, so that `command` is only the server's launcher. */
   readonly isLaunch?: boolean | undefined
+  /** The line at which that shell stopped, and the reason. */
+  readonly launchStop?: string | undefined
   /** The text of the mounted scripts that the image runs before its server. */
   readonly hookText?: string
   /** The text of the file at a container path, or null if none is mounted there. */

@@ -7,13 +7,14 @@ import { dryRun } from './dry-run.ts'
 import { serverCommands } from './image-commands.ts'
 import { runStorage } from './initial-users.ts'
 import { readLaunch } from './read-launch.ts'
+import { locate, printable } from './script-report.ts'
 import { setsUpKafka } from './setup-commands.ts'
 
-/** Returns undefined unless the command reaches a launcher without any guessed result. */
+/** Finds no launch unless the command reaches a launcher without any guessed result. */
 export async function findLaunch(
   service: ContainerSpec,
   words: readonly string[],
-): Promise<ContainerLaunch | undefined> {
+): Promise<Pick<ContainerSpec, 'launch' | 'launchStop'>> {
   const launches: ContainerLaunch[] = []
 
   const onLauncher = (call: CommandCall, launcher: readonly string[]): void => {
@@ -33,11 +34,12 @@ export async function findLaunch(
       call.args[0] === 'format' ? runStorage(call, () => SUCCESS) : SUCCESS,
   })
 
-  const [launch, other] = launches
-  if (launch === undefined || shell.errors.size > 0) return undefined
-  if (other !== undefined) return { ...launch, gap: 'it starts a second server' }
-
   // An init script runs again with the servers, and then reports what it cannot do.
   const isUnfinished = outcome.kind === 'stopped' && !setsUpKafka(service, words)
-  return isUnfinished ? { ...launch, gap: outcome.reason } : launch
+  const launchStop = isUnfinished ? printable(locate(outcome.at, outcome.reason)) : undefined
+
+  const [launch, other] = launches
+  if (launch === undefined || shell.errors.size > 0) return { launchStop }
+  if (other !== undefined) return { launch: { ...launch, gap: 'it starts a second server' } }
+  return { launch: { ...launch, gap: launchStop ?? launch.gap }, launchStop }
 }

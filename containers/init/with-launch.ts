@@ -12,6 +12,5 @@ export async function withLaunch(service: ContainerSpec): Promise<ContainerSpec>
   if (!isScript || identifyCommand(service, [text]) === 'other') return service
 
   const { findLaunch } = await import('./find-launch.ts')
-  const launch = await findLaunch(service, words)
-  return launch === undefined ? service : { ...service, launch }
+  return { ...service, ...(await findLaunch(service, words)) }
 }

@@ -33,6 +33,8 @@ export interface ContainerSpec {
   readonly startup: Startup
   /** Set once the shell has run the command up to the launcher. It then configures the server. */
   readonly launch?: ContainerLaunch
+  /** The line at which the shell stopped that command, and the reason. */
+  readonly launchStop?: string | undefined
   readonly postStart: readonly (readonly string[])[]
   readonly healthCheck: readonly string[]
   /** For each service that it depends on, whether that one must have exited with code 0. */

@@ -134,6 +134,7 @@ function translate(
     command: isLaunch ? launch.words : commandLineOf(runsCommand ? service.startup : service),
     runsCommand,
     isLaunch,
+    launchStop: service.launchStop,
     hookText: reachableText(service, imageHooks(service)).shell,
     ...fileReaders(hostPaths(service, scratch), readYamlFile),
   }

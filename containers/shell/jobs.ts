@@ -62,6 +62,9 @@ export class Jobs {
 
   /** Only a command that would never end times out. The script's own limits apply to the others. */
   async #timeout(call: CommandCall): Promise<Output> {
+    if (call.args[0] === '--preserve-status')
+      throw new UnsupportedCall('timeout --preserve-status is not supported')
+
     const { use } = call.shell.at
     this.#start()
     try {
@@ -75,6 +78,10 @@ export class Jobs {
   }
 
   #wait({ args, shell }: CommandCall): Output {
+    // Jobs run one after another, so their order of exit is unknown. A script with a server only blocks.
+    if (args.includes('-n') && ![...this.#exitCodes.values()].includes(null))
+      throw new UnsupportedCall('wait -n is not supported')
+
     const pids = args.filter((arg) => this.#exitCodes.has(arg))
     const exitCodes = pids.map((pid) => this.#exitCodes.get(pid))
     // Without an ID, it may be a child shell that waits only for its own jobs.

@@ -12,6 +12,7 @@ import {
 import { xargs } from './xargs.ts'
 
 const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
+const SHELL_OPTION = /^([-+][abCceEfhilmnosTuvx]*|--(|login|noediting|noprofile|norc|verbose))$/
 
 export const PROCESS_COMMANDS: ShellCommands = {
   ...aliases('sh bash ash dash', startShell),
@@ -45,6 +46,9 @@ async function startShell(call: CommandCall): Promise<Output> {
   const flags: string[] = []
   while (/^[-+]/.test(operands[0] ?? '')) {
     const option = operands.shift() ?? ''
+    if (!SHELL_OPTION.test(option))
+      throw new UnsupportedCall(`the shell's option ${option} is not supported`)
+
     for (const letter of option.startsWith('--') ? '' : option.slice(1)) {
       flags.push(option.charAt(0) + letter, ...(letter === 'o' ? operands.splice(0, 1) : []))
     }

@@ -1,6 +1,6 @@
 // Runs one command of a service. Each `sh` process in it is an instance of the interpreter. A host
 // shell would give a Compose file the user's privileges, and patterns cannot tell what a script
-// creates. The interpreter computes exactly what Bash does, or stops.
+// creates. Where the interpreter is known to differ from Bash, the script stops with its line.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'

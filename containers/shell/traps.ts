@@ -58,10 +58,8 @@ export class Traps {
       const isSet = action !== '-' && action !== ''
       const trap = { action, at: shell.at, process: processOf(call) }
       const index = isSet ? String(this.#traps.push(trap) - 1) : ''
-      if (isSet && /^(DEBUG|RETURN)$/.test(name)) {
-        shell.coverage.traps.push(action)
-        shell.options.warn(`Kafkette does not run a ${name} trap`)
-      }
+      if (isSet && /^(DEBUG|RETURN)$/.test(name))
+        throw new UnsupportedCall(`a ${name} trap is not supported`)
 
       if (name === 'ERR') context.env.set(TRAP_VARIABLES.ERR, index)
       if (name !== 'EXIT' && name !== '0') continue

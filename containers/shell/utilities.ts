@@ -27,7 +27,7 @@ import { sort } from './sort.ts'
 import { testCommand } from './test-command.ts'
 
 const NAMES = `column comm cp diff false find join ln ls md5sum mkdir mktemp
-  mv printenv pwd readlink rev rm rmdir sha1sum sha256sum stat tee touch true which`.split(/\s+/)
+  mv printenv pwd readlink rev rm rmdir sha1sum sha256sum tee touch true which`.split(/\s+/)
 /** A script runs as root, so that it takes the branch that installs its tools. */
 const SYSTEM_FACTS: Readonly<Record<string, string>> = {
   id: 'uid=0(root) gid=0(root) groups=0(root)',
@@ -70,6 +70,10 @@ const COMMANDS: ShellCommands = {
   basename: edited('basename', (text, { args: [path = ''] }) =>
     text === '\n' && path !== '' ? `${posix.basename(path) || '/'}\n` : text,
   ),
+  stat: edited('stat', (text) => {
+    const [conversion] = /%[a-z]/i.exec(text) ?? []
+    return conversion === undefined ? text : reject('stat', conversion)
+  }),
   date: edited('date', completeDate),
   paste: (call) =>
     runUtility('paste', {

@@ -99,6 +99,15 @@ it.each([
   expect(warnings).toEqual([expect.stringContaining('the command')])
 })
 
+it.each([`true\nset -P\n${RUN}`, `${RUN} &\nset -P`])(
+  'names the line at which the shell stopped %j',
+  async (script) => {
+    expect((await planBroker(script)).warnings).toEqual([
+      expect.stringContaining('command, line 2: set -P is not supported'),
+    ])
+  },
+)
+
 it('reports a copy of the file of the image as a gap', async () => {
   const script = `{ cat ${IMAGE_FILE}; echo a=b; } > /tmp/a.properties; kafka-server-start /tmp/a.properties`
   expect((await withLaunch(broker(script))).launch?.gap).toContain(IMAGE_FILE)
@@ -124,5 +133,5 @@ it.each([
   ['it depends on a file of the image', broker(`[ -f /etc/old ] || ${WRITE}`)],
   ['a program is skipped', broker(`vault; ${WRITE}`)],
 ])('finds no launch if %s', async (_, service) => {
-  expect(await withLaunch(service)).toBe(service)
+  expect((await withLaunch(service)).launch).toBeUndefined()
 })

@@ -86,8 +86,3 @@ it('counts the EXIT trap of a script that never exits as unreached', async () =>
   expect(kind).toBe('idle')
   expect(shell.coverage.unreachedText).toContain('t ACL')
 })
-
-it('warns of a trap that it does not run', async () => {
-  const { warnings } = await runShell('trap : DEBUG')
-  expect(warnings).toEqual(['Kafkette does not run a DEBUG trap'])
-})
