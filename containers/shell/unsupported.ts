@@ -11,7 +11,9 @@ const COMMANDS = [
   /^set( [-+]\w+| \w+)*? (-\w*[kpP]\w*|\+\w*B\w*|\+o braceexpand|-\w*o (keyword|physical|posix))/,
   /^shopt -\w*s\w*( \w+)*? (expand_aliases|globstar|inherit_errexit|nocaseglob)/,
   /^(mapfile|readarray) .*-\w*C/,
+  /^read( -\w+)*? -[ers]*[^-\sadeinNprstu]/,
   /^(hash|command) -p/,
+  /^hostname (-d|--domain)/,
   /^exec -\w+/,
   // These would run their commands without the checks of this shell.
   /^builtin (eval|source|\.|exec|command|trap)(?= |$)/,

@@ -15,6 +15,8 @@ it.each([
   'shopt -s nullglob globstar',
   'shopt -s inherit_errexit',
   'mapfile -t -C f a',
+  'read -r -Z a',
+  'hostname -d',
   'hash -p /bin/echo a',
   'command -p echo',
   'exec -a name echo',
@@ -46,6 +48,7 @@ it.each([
 it.each([
   ['a function', 'f() {\n  :\n  set -P\n}\nf', { file: 'command', line: 3 }],
   ['a substitution', ':\n:\na=$(set -P)', { file: 'command', line: 3 }],
+  ['the syntax of a substitution', ':\n:\na=$(coproc b)', { file: 'command', line: 3 }],
   ['bash -c', ":\n:\nbash -c 'set -P'", { file: 'command', line: 3 }],
   ['eval', ":\n:\neval 'set -P'", { file: 'command', line: 3 }],
   ['a job', ':\n:\nset -P &', { file: 'command', line: 3 }],
@@ -57,6 +60,7 @@ it.each([
 it.each([
   'set -euo pipefail; set -- -p',
   'shopt -u globstar',
+  'read -r -d, -n1 a <<< b',
   'f() { :; }; declare -f f > /dev/null; declare -F f',
   'umask 077; ulimit -n 1024; SECONDS=0',
   'echo ${EPOCHSECONDS:-0}',
