@@ -3,7 +3,7 @@ import { announceSocket, SOCKET_VARIABLE } from '../../containers/compose/projec
 import { EngineSocket } from '../../containers/docker/engine-socket.ts'
 import { ContainerLog } from '../../containers/engine/container-log.ts'
 import type { Engine } from '../../containers/engine/engine.ts'
-import type { RunningProject } from '../../containers/servers/index.ts'
+import type { ProjectPlan, RunningProject } from '../../containers/servers/index.ts'
 import type { CommandResult } from '../start/serve.ts'
 import type { ContainersFlags } from './run-containers.ts'
 
@@ -16,8 +16,9 @@ export class ProjectEngine {
   #engine: Engine | null = null
   #withdraw = (): void => undefined
 
-  constructor(flags: ContainersFlags & { readonly dockerApi?: boolean }) {
+  constructor(flags: ContainersFlags & { readonly dockerApi?: boolean }, { servers }: ProjectPlan) {
     this.#flags = flags
+    for (const { service, notes } of servers) this.logOf(service.name).writeNotes(notes)
   }
 
   logOf(service: string): ContainerLog {

@@ -66,9 +66,7 @@ export async function startProject(
     printWarning('Traces need a command or --control-port; without them, no failure is reported')
   }
 
-  const engine = new ProjectEngine(flags)
-  for (const { service, notes } of plan.servers) engine.logOf(service.name).writeNotes(notes)
-
+  const engine = new ProjectEngine(flags, plan)
   const running = new RunningProject(plan, {
     logLevel: flags.logLevel ?? 'warn',
     timeoutMs: flags.timeout ?? TIMEOUT_MS,

@@ -5,7 +5,7 @@ import { ContainerFiles } from '../model/container-files.ts'
 import { SERVER_COMMANDS } from './image-commands.ts'
 import { runStorage, zookeeperUsers } from './initial-users.ts'
 import { UnsupportedCall } from '../model/program.ts'
-import { locate } from './script-report.ts'
+import { locate } from '../shell/location.ts'
 import { SUCCESS, type Output } from '../shell/command.ts'
 import { Shell } from '../shell/shell.ts'
 

@@ -7,7 +7,7 @@ import { dryRun } from './dry-run.ts'
 import { serverCommands } from './image-commands.ts'
 import { runStorage } from './initial-users.ts'
 import { readLaunch } from './read-launch.ts'
-import { locate, printable } from './script-report.ts'
+import { locate, printable } from '../shell/location.ts'
 import { setsUpKafka } from './setup-commands.ts'
 
 /** Finds no launch unless the command reaches a launcher without any guessed result. */

@@ -23,7 +23,8 @@ import {
 } from '../shell/command.ts'
 import { toolPaths } from './image-commands.ts'
 import { runStorage, zookeeperUsers } from './initial-users.ts'
-import { locate, type ScriptReport } from './script-report.ts'
+import type { ScriptReport } from './script-report.ts'
+import { locate } from '../shell/location.ts'
 
 const PRODUCER = /^kafka-\S*producer|^rpk .*\bproduce\b|^k(afka)?cat .*-P\b/
 

@@ -1,15 +1,13 @@
 // Records a script's successful and failed changes, and decides whether the project may start.
-import { redactText } from '../../src/base/redaction.ts'
 import { hasAuthorizer } from '../servers/cluster-services.ts'
 import type { ProjectPlan } from '../servers/plan.ts'
 import type { Server } from '../servers/servers.ts'
 import { isOpenWithoutAcls, mentionsAcls } from './find-scripts.ts'
 import type { ClusterChange } from '../model/program.ts'
 import type { ReachableText } from './reachable-text.ts'
-import type { Location } from '../shell/location.ts'
+import { printable } from '../shell/location.ts'
 
 const MAX_LINES = 10
-const MAX_LINE_LENGTH = 400
 const ACL_CHANGE =
   /--(allow|deny)-principal|\bacl (create|delete)\b|\bkafka-acls\b.*--(add|remove)|\/v3\/.*\/acls/
 const USER_CHANGE = /SCRAM-SHA-\d+=|\buser create\b|\/v1\/security\/users/
@@ -154,15 +152,4 @@ export function changesSecurity({ shell, other }: ReachableText): boolean {
 
 function commandsMatching(text: string, pattern: RegExp): string[] {
   return text.split(/\n|&&|;/).filter((command) => pattern.test(command))
-}
-
-export function locate({ file, line }: Location, text: string): string {
-  return `${file}, line ${line}: ${text}`
-}
-
-/** One short line without secrets, for text that quotes a script. */
-export function printable(text: string): string {
-  return redactText(text)
-    .replaceAll(/\p{Cc}/gu, ' ')
-    .slice(0, MAX_LINE_LENGTH)
 }
