@@ -1,5 +1,7 @@
 // Runs each file of test/vectors/compose-corpus under `kafkette compose`, and with the real
 // `docker compose` client under `kafkette containers`. Needs no Docker engine.
+// The expected results follow from the documentation of the images and of Kafkette.
+// To run one file: npm run test:languages -- compose-corpus -t init-kcat
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SASLOptions } from 'kafkajs'
@@ -10,15 +12,18 @@ import { ROOT } from '../../../tools/build/manifest.ts'
 import { UserProject } from '../support/user-project.ts'
 import type { Observation, ProbeRequest, Result } from './support/compose-probe.ts'
 
-/** The extension fields of a file, which the corpus's README describes. */
+/** The extension fields of a file. */
 interface Sample {
+  /** Options and services for both routes, flags for `up`, and the probe's credentials. */
   readonly 'x-run'?: {
     readonly options?: string
     readonly up?: string
     readonly services?: string
     readonly sasl?: SASLOptions
   }
+  /** A topic has one replica, no configs and no records by default. */
   readonly 'x-expect'?: Omit<Result, 'topics'> & { readonly topics?: Result['topics'] }
+  /** Both routes must fail, and print this text. */
   readonly 'x-error'?: string
 }
 
