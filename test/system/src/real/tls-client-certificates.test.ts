@@ -2,9 +2,8 @@
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { connect } from 'node:tls'
-import { generate } from 'selfsigned'
 import { expect, it, onTestFinished } from 'vitest'
-import type { KeyPair } from '../../../../fixture/security/certificates.ts'
+import { issueCertificate, type KeyPair } from '../../../../fixture/security/issue-certificate.ts'
 import { createTlsServer } from '../../../../src/real/tls-server.ts'
 
 const DAY_MS = 86_400_000
@@ -16,19 +15,15 @@ interface Subject {
   readonly isExpired?: boolean
 }
 
-async function issue(name: string, subject: Subject): Promise<KeyPair> {
-  const { cert, private: key } = await generate([{ name: 'commonName', value: name }], {
-    keyType: 'ec',
-    algorithm: 'sha256',
-    notBeforeDate: new Date(Date.now() - 2 * DAY_MS),
-    notAfterDate: new Date(Date.now() + (subject.isExpired ? -DAY_MS : DAY_MS)),
-    ...(subject.issuer && { ca: subject.issuer }),
-    extensions: [
-      { name: 'basicConstraints', cA: subject.isAuthority ?? false },
-      { name: 'extKeyUsage', [subject.usage]: true },
-    ],
+function issue(commonName: string, subject: Subject): Promise<KeyPair> {
+  return issueCertificate({
+    commonName,
+    notBefore: new Date(Date.now() - 2 * DAY_MS),
+    notAfter: new Date(Date.now() + (subject.isExpired ? -DAY_MS : DAY_MS)),
+    issuer: subject.issuer,
+    isAuthority: subject.isAuthority,
+    usages: [subject.usage],
   })
-  return { cert, key }
 }
 
 const authority = await issue('ca', { usage: 'serverAuth', isAuthority: true })
