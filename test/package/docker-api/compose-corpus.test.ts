@@ -10,6 +10,7 @@ import { parse } from 'yaml'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { UserProject } from '../support/user-project.ts'
+import { INSTALL_PLUGIN } from './support/compose-plugin.ts'
 import type { Observation, ProbeRequest, Result } from './support/compose-probe.ts'
 
 /** The extension fields of a file. */
@@ -42,13 +43,6 @@ const PROBE = `node --no-warnings ${join(import.meta.dirname, 'support/compose-p
 const TIME_LIMIT_SECONDS = 150
 /** The code of `kafkette` for invalid input, and that of `docker compose` for any failure. */
 const FAILURE_CODES: Record<string, number> = { compose: 2, containers: 1 }
-
-/** Makes the `docker-compose` on the PATH the client's plugin, and fails if there is none. */
-const INSTALL_PLUGIN = `
-  export DOCKER_CONFIG=$PWD/.docker
-  mkdir -p .docker/cli-plugins
-  plugin=$(command -v docker-compose) || { echo 'docker-compose is not on the PATH'; exit 127; }
-  ln -s "$plugin" .docker/cli-plugins/`
 
 function readSample(file: string): Sample {
   return parse(readFileSync(join(ROOT, CORPUS, file), 'utf8')) as Sample

@@ -9,6 +9,7 @@ import { cacheDirectory } from '../../../src/real/data-directory.ts'
 import { TEST_CERTIFICATE, TEST_KEY, TEST_STORE } from '../../support/ports/test-certificate.ts'
 import { CORE } from '../../support/tiers/core-tests.ts'
 import { UserProject } from '../support/user-project.ts'
+import { INSTALL_PLUGIN } from './support/compose-plugin.ts'
 
 const SUITES = 'test/package/docker-api/suites'
 
@@ -36,8 +37,8 @@ async function runWithoutIgnored(script: string, expectedCode = 0): Promise<stri
 
 describe('Testcontainers for Java', () => {
   /** Maven needs the real home directory for its repository. The POM moves that of the tests. */
-  async function runTest(method: string): Promise<string> {
-    return runWithoutIgnored(`
+  async function runTest(method: string, setup = ''): Promise<string> {
+    return runWithoutIgnored(`${setup}
       export MAVEN_OPTS=-XX:TieredStopAtLevel=1
       kafkette containers -- mvn -B -f java test -Dtest=SuiteTest#${method}`)
   }
@@ -54,6 +55,10 @@ describe('Testcontainers for Java', () => {
 
   it("runs Confluent's image in ZooKeeper mode", async () => {
     expect(await runTest('zooKeeperMode')).toContain(PASSED)
+  })
+
+  it('runs a ComposeContainer with an exposed service', async () => {
+    expect(await runTest('compose', INSTALL_PLUGIN)).toContain(PASSED)
   })
 })
 

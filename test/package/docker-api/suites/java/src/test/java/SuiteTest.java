@@ -2,6 +2,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.ComposeContainer;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.kafka.ConfluentKafkaContainer;
@@ -40,6 +42,17 @@ class SuiteTest {
 
       createTopic(kafka, "/opt/kafka/bin/kafka-topics.sh", "localhost:9093");
       checkRoundTrip(kafka.getBootstrapServers());
+    }
+  }
+
+  /** The library reaches an exposed service through a container with socat. */
+  @Test
+  void compose() throws Exception {
+    try (var project = new ComposeContainer(new File("compose.yaml"))) {
+      project.withExposedService("kafka-1", 9092).start();
+
+      String host = project.getServiceHost("kafka-1", 9092);
+      checkRoundTrip(host + ":" + project.getServicePort("kafka-1", 9092));
     }
   }
 
