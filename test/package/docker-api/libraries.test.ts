@@ -177,7 +177,7 @@ describe('Testcontainers for Rust', () => {
     ['apache/kafka', 'apache_jvm'],
   ])('runs %s', async (_, name) => {
     // Cargo needs the real home directory for its toolchain.
-    const output = await project.run(`kafkette containers -- ${cargo} -- --exact ${name}`)
+    const output = await runWithoutIgnored(`kafkette containers -- ${cargo} -- --exact ${name}`)
 
     expect(output).toContain('test result: ok. 1 passed')
   })
