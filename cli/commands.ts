@@ -80,6 +80,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
   },
   'Monitoring and teaching:': {
     demo: async () => (await import('./commands/demo.ts')).demoCommand(),
+    exercise: async () => (await import('./commands/exercise.ts')).exerciseCommand(),
     'lag-monitor': async () => (await import('./commands/lag-monitor.ts')).lagMonitorCommand(),
   },
   'Failure testing:': {

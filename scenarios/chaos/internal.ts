@@ -48,6 +48,7 @@ export {
   type Flag,
 } from './setup/command-change.ts'
 export { readVariables } from './setup/variables.ts'
+export { OBSERVATIONS } from './verdict/remedies.ts'
 export type { OutputTarget } from './verdict/target.ts'
 export { interpretOnce } from './watch/observed-facts.ts'
 export { WATCHED_APIS } from './watch/watched-apis.ts'

@@ -19,8 +19,16 @@ import { addShippedCache } from './shipped-cache.ts'
 import { installForTarget } from './target-packages.ts'
 import { findTarget, HOST_TARGET, nodeFileName, type BuildTarget } from './targets.ts'
 
-/** `kafkette docs` reads the pages. */
-const PACKAGE_FILES = ['package.json', 'dist', 'docs', 'README.md', 'CHANGELOG.md', 'SECURITY.md']
+/** `kafkette docs` reads the pages, and `kafkette exercise` copies its starters. */
+const PACKAGE_FILES = [
+  'package.json',
+  'dist',
+  'docs',
+  'examples/exercises',
+  'README.md',
+  'CHANGELOG.md',
+  'SECURITY.md',
+]
 /** Addons for other C libraries and Node releases, and files that only developers read. */
 const UNUSED_IN_PACKAGES = /musl|\.abi\d+\.|README\.md$|\.d\.ts$|^\.package-lock/
 /** The licenses of the C libraries in the lmdb addon. */

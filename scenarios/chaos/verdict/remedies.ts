@@ -1,48 +1,64 @@
 import type { Cause } from '../report.ts'
 
-export const REMEDIES: Readonly<Record<Cause, string | null>> = {
-  'commit-before-processing':
-    'The offset was committed before the output had been written. Write the output and wait for its acknowledgement first; with auto-commit, store an offset only after that.',
+/** What happened, without the advice, for the causes that a student should work out alone. */
+export const OBSERVATIONS = {
+  'commit-before-processing': 'The offset was committed before the output had been written.',
   'marked-before-processing':
-    'The record was delivered again before its output had been stored, and was then skipped, as if it were a duplicate. Mark a record as processed only after its output is stored, or in the same transaction.',
-  'unawaited-send':
-    'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit.',
+    'The record was delivered again before its output had been stored, and was then skipped, as if it were a duplicate.',
+  'unawaited-send': 'The offset was committed although the output had not been acknowledged.',
   'weak-acks':
-    'The producer did not wait for replication, so the record existed only on a leader that failed. Use acks=all, with min.insync.replicas of at least 2.',
-  'offset-reset':
-    "The consumer started after the record. Without a valid committed offset, as without a group, after a crash before its first commit or after retention, it starts at the end of the partition, unless you set auto.offset.reset=earliest (OffsetOldest in sarama; fromBeginning in kafkajs; mode: 'committed' with fallbackMode: 'earliest' in @platformatic/kafka).",
-  'non-idempotent-retry':
-    'The producer retried a request that the broker had already appended. Enable idempotence (enable.idempotence=true, or idempotent in kafkajs), so that the broker discards the retry.',
+    'The producer did not wait for replication, so the record existed only on a leader that failed.',
+  'offset-reset': 'The consumer started after the record.',
+  'non-idempotent-retry': 'The producer retried a request that the broker had already appended.',
   'application-retry':
-    'The application sent the record again as a new record, which idempotence cannot detect. Leave retries to the producer, or abort the transaction before you retry.',
-  'offsets-outside-transaction':
-    'The output and the offsets were committed separately. Add the offsets to the transaction (sendOffsetsToTransaction, or sendOffsets in kafkajs), and disable automatic commits.',
+    'The application sent the record again as a new record, which idempotence cannot detect.',
+  'offsets-outside-transaction': 'The output and the offsets were committed separately.',
+  redelivery: 'The record was consumed again after its output had been written.',
+  'concurrent-sends': 'A later record was written first.',
+  'ignored-send-error': 'A write failed, and the offset was committed anyway.',
+  'out-of-order-commit':
+    'A later record finished first, and its offset was committed past this one.',
+  'commit-on-shutdown':
+    'After SIGTERM, the application committed records that it had not processed.',
+  'dropped-on-rebalance':
+    'The record was discarded during a rebalance, and a later offset was committed.',
+  'zombie-not-fenced': 'An instance that had lost its partitions still committed its transaction.',
+  'consumer-stopped': 'The consumer stopped for good while the process kept running.',
+  'key-not-preserved':
+    'Records with the same key went to different partitions, so their order is lost.',
+  'reordered-retry': 'A Produce request failed, and a later record was appended before the retry.',
+  'commit-on-timer':
+    'The application waits for its sends, but an automatic or asynchronous commit included the record that it was still processing.',
+  'skipped-records':
+    'No output was sent for the record, and the consumer continued with later records.',
+} as const satisfies Partial<Record<Cause, string>>
+
+export const REMEDIES: Readonly<Record<Cause, string | null>> = {
+  'commit-before-processing': `${OBSERVATIONS['commit-before-processing']} Write the output and wait for its acknowledgement first; with auto-commit, store an offset only after that.`,
+  'marked-before-processing': `${OBSERVATIONS['marked-before-processing']} Mark a record as processed only after its output is stored, or in the same transaction.`,
+  'unawaited-send': `${OBSERVATIONS['unawaited-send']} Await every send, or flush the producer, and check for errors before the commit.`,
+  'weak-acks': `${OBSERVATIONS['weak-acks']} Use acks=all, with min.insync.replicas of at least 2.`,
+  'offset-reset': `${OBSERVATIONS['offset-reset']} Without a valid committed offset, as without a group, after a crash before its first commit or after retention, it starts at the end of the partition, unless you set auto.offset.reset=earliest (OffsetOldest in sarama; fromBeginning in kafkajs; mode: 'committed' with fallbackMode: 'earliest' in @platformatic/kafka).`,
+  'non-idempotent-retry': `${OBSERVATIONS['non-idempotent-retry']} Enable idempotence (enable.idempotence=true, or idempotent in kafkajs), so that the broker discards the retry.`,
+  'application-retry': `${OBSERVATIONS['application-retry']} Leave retries to the producer, or abort the transaction before you retry.`,
+  'offsets-outside-transaction': `${OBSERVATIONS['offsets-outside-transaction']} Add the offsets to the transaction (sendOffsetsToTransaction, or sendOffsets in kafkajs), and disable automatic commits.`,
   'read-uncommitted':
     'The application processed a record of an aborted transaction. Set isolation.level=read_committed (readUncommitted: false in kafkajs). If no producer of the topic uses transactions, pass --skip-faults aborted-input.',
-  redelivery:
-    'The record was consumed again after its output had been written. For exactly-once delivery, write the output and the offsets in one transaction, and rewind the consumer after an abort. For a database, make the write idempotent, with a unique key.',
-  'concurrent-sends':
-    'A later record was written first. Do not send a record until the previous one has succeeded, even if that one must be retried, or use an idempotent producer and call it in input order.',
-  'ignored-send-error':
-    'A write failed, and the offset was committed anyway. Check the result of every write (the delivery report, or the HTTP status), and retry or exit instead of committing.',
+  redelivery: `${OBSERVATIONS.redelivery} For exactly-once delivery, write the output and the offsets in one transaction, and rewind the consumer after an abort. For a database, make the write idempotent, with a unique key.`,
+  'concurrent-sends': `${OBSERVATIONS['concurrent-sends']} Do not send a record until the previous one has succeeded, even if that one must be retried, or use an idempotent producer and call it in input order.`,
+  'ignored-send-error': `${OBSERVATIONS['ignored-send-error']} Check the result of every write (the delivery report, or the HTTP status), and retry or exit instead of committing.`,
   'ignored-dependency-error':
     'A call to a database, an API or the registry failed, and the record was skipped or written without the result. Retry, exit or write a dead letter instead of committing.',
-  'out-of-order-commit':
-    'A later record finished first, and its offset was committed past this one. With concurrent workers, commit only up to the oldest record that is unfinished.',
-  'commit-on-shutdown':
-    'After SIGTERM, the application committed records that it had not processed. Finish the queued work first, or commit only the offsets of finished records.',
-  'dropped-on-rebalance':
-    'The record was discarded during a rebalance, and a later offset was committed. When partitions are revoked, flush their buffered records or leave them uncommitted, and keep those of the other partitions.',
+  'out-of-order-commit': `${OBSERVATIONS['out-of-order-commit']} With concurrent workers, commit only up to the oldest record that is unfinished.`,
+  'commit-on-shutdown': `${OBSERVATIONS['commit-on-shutdown']} Finish the queued work first, or commit only the offsets of finished records.`,
+  'dropped-on-rebalance': `${OBSERVATIONS['dropped-on-rebalance']} When partitions are revoked, flush their buffered records or leave them uncommitted, and keep those of the other partitions.`,
   'accepted-before-ack':
     'The service accepted the request although its write had not succeeded. Respond only after the acknowledgement, or store the request in an outbox and remove it only after the acknowledgement.',
-  'zombie-not-fenced':
-    "An instance that had lost its partitions still committed its transaction. Pass the consumer's current group metadata, with its generation, when you add the offsets to the transaction.",
-  'consumer-stopped':
-    'The consumer stopped for good while the process kept running. Restart the consumer after an error or a rebalance (the CRASH event in kafkajs), or exit, so that the process is restarted.',
+  'zombie-not-fenced': `${OBSERVATIONS['zombie-not-fenced']} Pass the consumer's current group metadata, with its generation, when you add the offsets to the transaction.`,
+  'consumer-stopped': `${OBSERVATIONS['consumer-stopped']} Restart the consumer after an error or a rebalance (the CRASH event in kafkajs), or exit, so that the process is restarted.`,
   'sink-retry':
     'The record was delivered once, but written twice, as after a lost reply. Make the write idempotent, with a unique key or an idempotency key.',
-  'key-not-preserved':
-    'Records with the same key went to different partitions, so their order is lost. Keep the key, and let it decide the partition.',
+  'key-not-preserved': `${OBSERVATIONS['key-not-preserved']} Keep the key, and let it decide the partition.`,
   'duplicate-input':
     'The input had the record twice, and both copies were processed. Store the IDs of processed records together with the results, and skip those that are known.',
   'undecodable-input':
@@ -55,12 +71,9 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'The source task released the record in the external system before Kafka had acknowledged it. Delete or acknowledge a record there only in commitRecord or commit.',
   'task-replay':
     'A task repeated its work since the last committed offset, as at-least-once delivery allows. For exactly-once delivery, a source needs exactly.once.source.support=enabled on the workers, and a sink must write idempotently or store its offsets with the data.',
-  'reordered-retry':
-    'A Produce request failed, and a later record was appended before the retry. Enable idempotence (enable.idempotence=true), so that the broker rejects a batch that is out of sequence.',
-  'commit-on-timer':
-    'The application waits for its sends, but an automatic or asynchronous commit included the record that it was still processing. Disable automatic commits (enable.auto.commit=false, also in your framework), and commit explicit offsets; in librdkafka, you can set enable.auto.offset.store=false instead.',
-  'skipped-records':
-    'No output was sent for the record, and the consumer continued with later records. If your handler never received it, the client or the framework skipped it; check calls of pause, resume and seek, and try a later release.',
+  'reordered-retry': `${OBSERVATIONS['reordered-retry']} Enable idempotence (enable.idempotence=true), so that the broker rejects a batch that is out of sequence.`,
+  'commit-on-timer': `${OBSERVATIONS['commit-on-timer']} Disable automatic commits (enable.auto.commit=false, also in your framework), and commit explicit offsets; in librdkafka, you can set enable.auto.offset.store=false instead.`,
+  'skipped-records': `${OBSERVATIONS['skipped-records']} If your handler never received it, the client or the framework skipped it; check calls of pause, resume and seek, and try a later release.`,
   'aborted-not-filtered':
     'The consumer fetched with read_committed, but processed an aborted record. The broker returns such records with a list of the aborted transactions, and the client must discard them. Use a client that does.',
   'kafkajs-dropped-partition':

@@ -1,0 +1,65 @@
+// Shortens the report of a run that did not pass to what happened, and leaves out the remedy.
+import type { Cause, RunReport, Violation } from '../../scenarios/chaos/index.ts'
+import { OBSERVATIONS } from '../../scenarios/chaos/internal.ts'
+import { DEFAULT_INPUT, type Grading } from './exercise-scenario.ts'
+
+/** Returns up to three sentences. `install` has the commands that install the client library. */
+export function explainRun(run: RunReport, grading: Grading, install: readonly string[]): string[] {
+  const { violation } = run
+  const lines =
+    violation === null ? explainUntested(run, grading, install) : explainViolation(violation, run)
+  return lines.map((line) => line.replace(/\.?$/, '.'))
+}
+
+function explainViolation(violation: Violation, run: RunReport): string[] {
+  const { kind, summary } = violation
+  if (kind === 'check') return run.checks.flatMap(({ passed, detail }) => (passed ? [] : detail))
+  if (kind === 'crashed' || kind === 'stalled') return [firstLine(summary), ...explainStall(run)]
+
+  const fault = run.faults.findLast(({ firedMs }) => firedMs !== null)
+  return [
+    firstLine(summary),
+    ...(fault === undefined ? [] : [`Fault: ${fault.description}`]),
+    ...explainCause(violation),
+  ]
+}
+
+/** A wrong guess would mislead a student, so an uncertain cause gives way to the record's last requests. */
+function explainCause({ cause, otherCauses = [], timeline, record }: Violation): string[] {
+  const observations: Partial<Record<Cause, string>> = OBSERVATIONS
+  const observation = otherCauses.length === 0 ? observations[cause] : undefined
+  if (observation !== undefined) return [observation]
+
+  const texts = timeline.map(({ text }) => text)
+  const last = record === null ? -1 : texts.findLastIndex((text) => text.includes(record.id))
+  return last < 0 ? [] : [texts.slice(last, last + 2).join('. ')]
+}
+
+function explainStall({ stall }: RunReport): string[] {
+  const [stuck] = stall?.partitions ?? []
+  if (stuck === undefined) return []
+
+  const { topic, partition, committedOffset } = stuck
+  return [
+    `It never gets past the record in ${topic}-${partition} at offset ${committedOffset ?? 0}`,
+  ]
+}
+
+/** The runner's own advice for these cases names flags that a student does not have. */
+function explainUntested(run: RunReport, grading: Grading, install: readonly string[]): string[] {
+  const { input = DEFAULT_INPUT, expect } = grading
+  const { reads = [], writes = [], hasCommitted = false } = run.observed ?? {}
+
+  if (!reads.includes(input)) {
+    const advice = `If the client library is missing, run: ${install.join(' && ')}`
+    return [`The program never read the topic "${input}"`, ...(install.length > 0 ? [advice] : [])]
+  }
+  if (!writes.includes(expect.output)) return [`The program wrote nothing to "${expect.output}"`]
+  if (!hasCommitted)
+    return ['The program never committed an offset, so every restart would repeat all records']
+  return [`The run could not show that the program is right: ${firstLine(run.error ?? '')}`]
+}
+
+function firstLine(text: string): string {
+  return text.replace(/\n.*/s, '')
+}

@@ -1,0 +1,28 @@
+// Copies each order to the topic "payments". A reader must get each customer's orders in order.
+import { Kafka, logLevel, Partitioners } from 'kafkajs'
+
+const kafka = new Kafka({
+  brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(','),
+  retry: { initialRetryTime: 20, maxRetryTime: 300, retries: 20 },
+  logLevel: logLevel.NOTHING,
+})
+const consumer = kafka.consumer({ groupId: 'payments', heartbeatInterval: 300, maxWaitTimeInMs: 100 })
+const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
+
+// After an error, the program exits, and the grader restarts it, as Kubernetes would.
+consumer.on(consumer.events.CRASH, ({ payload }) => {
+console.error(payload.error.cause ?? payload.error)
+process.exit(1)
+})
+
+await producer.connect()
+await consumer.connect()
+await consumer.subscribe({ topics: ['orders'], fromBeginning: true })
+
+await consumer.run({
+eachMessage: async ({ message }) => {
+const order = JSON.parse(message.value)
+const payment = { key: order.customer, value: message.value }
+await producer.send({ topic: 'payments', messages: [payment] })
+},
+})
