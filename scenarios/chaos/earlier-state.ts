@@ -65,7 +65,7 @@ export class EarlierState {
 
     const repeatsIds = plan.firstId === null || rules.input === 'finite' || !isGenerated(input)
     const keepsIds = scenario.setup === undefined && commandOf(scenario) !== null
-    return findSuspectPlaces(skips, repeatsIds && keepsIds)
+    return findSuspectPlaces(skips, repeatsIds && keepsIds && input.hasUniqueIds !== true)
   }
 
   #makeInconclusive<Result extends RunResult>(

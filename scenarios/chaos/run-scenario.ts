@@ -80,6 +80,8 @@ export interface RunOptions {
   readonly html?: string
   /** @internal Records the runs instead of `html`. The caller publishes the replay. */
   readonly viewer?: RunViewer
+  /** @internal Does not run the remaining faults on new clusters after a violation. */
+  readonly endsAtViolation?: boolean
   /** @internal Formats the command that repeats a run. `only` is null for the full schedule. */
   readonly rerun?: (seed: number, only: readonly number[] | null) => string
 }
@@ -102,6 +104,7 @@ const optionsSchema = object({
   only: v.optional(array(integer(1))),
   repeats: v.optional(integer(0, MAX_RUNS)),
   negativeControls: v.optional(boolean),
+  endsAtViolation: v.optional(boolean),
   clusters: v.optional(integer(1, MAX_PARTS)),
 })
 
@@ -456,6 +459,7 @@ async function runSchedule(
     scenario,
     seed,
     earlier,
+    endsAtViolation: options.endsAtViolation === true,
     run: async (next) => (await runFaults(subject, seed, next, options, false)).results,
     rerun: (numbers) => rerun(seed, numbers),
     onProgress: (text, step) => onProgress?.({ ...step, text, atMs: null }),

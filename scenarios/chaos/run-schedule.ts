@@ -22,6 +22,7 @@ export interface ScheduleOptions {
   readonly earlier?: readonly ViolationGroup[] | undefined
   /** Runs these faults on new clusters, and returns the result of each cluster. */
   readonly run: (faults: readonly NumberedFault[]) => Promise<readonly RunResult[]>
+  readonly endsAtViolation?: boolean
   readonly rerun: (numbers: readonly number[]) => string
   readonly onProgress: (text: string, step: ScenarioStep) => void
   /** Called right after a run whose violation has become the first of the report. */
@@ -65,7 +66,7 @@ export class ScheduleRunner {
 
     for (let next = selectNext(this.#queue); next.length > 0; next = selectNext(this.#queue)) {
       const { any, code } = this.#leftMs
-      if (Math.min(any, code) <= 0) {
+      if (Math.min(any, code) <= 0 || this.#options.endsAtViolation === true) {
         this.#skip(() => true, 'the time for further runs after a violation had ended')
         break
       }

@@ -213,6 +213,8 @@ export interface Input extends ProduceOptions {
   readonly records?: RecordsToProduce | ((index: number) => RecordToProduce)
   /** @internal Whether the CLI has made `records` from a sample, by guessing its ID. */
   readonly isSample?: boolean
+  /** @internal Whether the function `records` gives IDs that no earlier run had. */
+  readonly hasUniqueIds?: boolean
   /**
    * Records per second, from 1 to 10,000, or a tenth while the output lags by 0.4 s.
    * @defaultValue 50

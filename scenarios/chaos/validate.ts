@@ -113,6 +113,7 @@ const input = object({
   keys: optional(integer(1, MAX_KEYS)),
   undecodable: optional(boolean),
   isSample: optional(boolean),
+  hasUniqueIds: optional(boolean),
   // `k.produce` checks the schemas.
   keySchema: optional(v.unknown()),
   valueSchema: optional(v.unknown()),

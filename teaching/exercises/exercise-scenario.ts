@@ -40,7 +40,7 @@ export interface Grading {
 /** Each call has new random IDs, so a program cannot have its output built in. */
 export function scenarioOf(grading: Grading, app: Scenario['app']): Scenario {
   const { name, input = DEFAULT_INPUT, record = ORDER, deadLetter, expect, faults } = grading
-  const prefix = randomBytes(2).toString('hex')
+  const prefix = randomBytes(3).toString('hex')
   const records: RecordToProduce[] = []
   const invalidIds = new Set<string>()
 
@@ -55,7 +55,11 @@ export function scenarioOf(grading: Grading, app: Scenario['app']): Scenario {
   return {
     name,
     app,
-    input: { topic: input, records: (index) => (records[index] ??= createRecord(index)) },
+    input: {
+      topic: input,
+      records: (index) => (records[index] ??= createRecord(index)),
+      hasUniqueIds: true,
+    },
     faults,
     expect: [
       { match: 'json:id', ...(deadLetter && { deadLetters: [deadLetter.topic] }), ...expect },

@@ -68,7 +68,8 @@ async function buildAndRun(
     command: program.command,
     cwd: directory,
   })
-  const { runs } = await runScenario(scenario, { shrink: 0, html, signal, onOutput })
+  const options = { shrink: 0, endsAtViolation: true, html, signal, onOutput }
+  const { runs } = await runScenario(scenario, options)
   const run = present(runs[0], 'the run')
 
   if (run.verdict === 'pass') {
