@@ -19,6 +19,15 @@ def test_replaces_a_container() -> None:
         assert len(metadata.topics[topic].partitions) == 4
 
 
+@pytest.mark.parametrize(
+    "image", ["shop/queue:1", "confluentinc/confluent-local:7.5.0", "redpandadata/redpanda:v24.2.4"]
+)
+def test_runs_a_broker_for_any_image(image: str) -> None:
+    with KafkaContainer(image) as container:
+        admin = AdminClient({"bootstrap.servers": container.get_bootstrap_server()})
+        assert len(admin.list_topics(timeout=30).brokers) == 1
+
+
 def test_binds_a_port_and_runs_commands_in_a_container() -> None:
     with KafkaContainer() as first:
         port = first.get_exposed_port(9093)

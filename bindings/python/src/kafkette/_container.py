@@ -180,7 +180,7 @@ class Container:
         if ignored:
             warn_of_ignored(", ".join(ignored) + hint)
 
-    def _run(self, command: Sequence[str], timeout: float) -> None:
+    def _run(self, image: str, command: Sequence[str], timeout: float) -> None:
         name = self.name or f"kafkette-{secrets.token_hex(6)}"
         contents: dict[str, bytes] = {}
         volumes = []
@@ -191,7 +191,7 @@ class Container:
             volumes.append({"type": "bind", "source": _escape(path), "target": _escape(target)})
 
         service = {
-            "image": self.image,
+            "image": image,
             "container_name": name,
             "hostname": self._kwargs.get("hostname") or secrets.token_hex(6),
             "command": command,

@@ -75,7 +75,7 @@ class KafkaContainer(Container):
         self.configure()
         self._create()
         self.tc_start()
-        self._run(["sh", self.TC_START_SCRIPT], timeout)
+        self._run(_broker_image(self.image), ["sh", self.TC_START_SCRIPT], timeout)
         return self
 
     def configure(self) -> None:
@@ -126,3 +126,11 @@ class KafkaContainer(Container):
 
     def __exit__(self, kind: type[BaseException] | None, *rest: object) -> None:
         self.cluster.__exit__(kind, *rest)
+
+
+def _broker_image(image: str) -> str:
+    """The class uses the variables and launcher of cp-kafka, whatever its image is called."""
+    name, _, tag = image.rpartition("/")[2].partition(":")
+    if name == "confluent-local":
+        return image.replace(name, "cp-kafka")
+    return image if re.search("kafka|cp-server", name) else f"kafka:{tag or 'latest'}"
