@@ -65,7 +65,8 @@ export async function runProcess(
   await files.upload(SOCKET_TABLE, Buffer.from(socketTable(container, servers)))
 
   let hasLaunched = false
-  let fileWaits = 0
+  const findAwaitedFile =
+    container.isService && launch !== undefined ? watchBindMounts(spec, files) : null
   const shell: Shell = new Shell({
     service: spec,
     isServer: true,
@@ -88,16 +89,11 @@ export async function runProcess(
       if (launch !== undefined && !hasLaunched && shell.jobs.isInJob)
         shell.stop('a background job waits before the server has started; start the server first')
 
-      const awaited = container.isService && launch !== undefined && takeMissedMount(spec, files)
-      fileWaits = awaited === false ? 0 : fileWaits + 1
-      if (fileWaits === MAX_FILE_WAITS)
+      const awaited = findAwaitedFile?.() ?? null
+      if (awaited !== null)
         shell.stop(`it waits for ${awaited}, but no container can write to a bind mount`)
 
-      await files.exchangeVolumes()
-      const realMs = delayMs <= POLLING_SLEEP_MS ? Math.min(delayMs, MAX_POLL_MS) : delayMs
-      await delay(realMs, undefined, { signal: shell.signal }).catch(() => undefined)
-      await container.lifecycle.leaves('paused')
-      await files.exchangeVolumes()
+      await sleep(container, delayMs, shell.signal)
     },
     warn: (text) => {
       const line = `warning: ${printable(locate(shell.at, text))}`
@@ -124,12 +120,17 @@ export async function runProcess(
   await files.exchangeVolumes()
   if (outcome.kind === 'exited') write(outcome)
 
+  return resultOf(outcome, shell, words)
+}
+
+function resultOf(outcome: ShellOutcome, shell: Shell, words: readonly string[]): ProcessResult {
+  const { files, options } = shell
   const reason = findGap(outcome, shell.skippedProgram)
   if (reason === null) return outcome.kind === 'exited' ? outcome : { kind: 'idle' }
 
   const concernsSecurity =
     (outcome.kind === 'stopped' && outcome.concernsSecurity) ||
-    changesSecurity(reachableText({ ...spec, files: files.snapshot() }, words))
+    changesSecurity(reachableText({ ...options.service, files: files.snapshot() }, words))
   return { kind: 'unsupported', reason: printable(reason), concernsSecurity }
 }
 
@@ -139,14 +140,29 @@ function findGap(outcome: ShellOutcome, skippedProgram: string | null): string |
   return skippedProgram === null ? null : `its result is unknown without ${skippedProgram}`
 }
 
-/** Returns a path in a bind mount that the script has missed since the last call, or false. */
-function takeMissedMount({ files }: ContainerSpec, { missed }: ScriptFiles): string | false {
-  const found = [...missed].find((path) => {
-    const mount = files.mountOf(path)
-    return mount !== null && mount.volume === undefined
-  })
-  missed.clear()
-  return found ?? false
+/** Other containers may use a volume meanwhile. The script stays asleep while its container is paused. */
+async function sleep(container: Container, delayMs: number, signal: AbortSignal): Promise<void> {
+  const files = await container.files()
+  const realMs = delayMs <= POLLING_SLEEP_MS ? Math.min(delayMs, MAX_POLL_MS) : delayMs
+
+  await files.exchangeVolumes()
+  await delay(realMs, undefined, { signal }).catch(() => undefined)
+  await container.lifecycle.leaves('paused')
+  await files.exchangeVolumes()
+}
+
+/** Call the result at each sleep. It returns a file of a bind mount that the script keeps missing, or null. */
+function watchBindMounts({ files }: ContainerSpec, { missed }: ScriptFiles): () => string | null {
+  let waits = 0
+  return () => {
+    const found = [...missed].find((path) => {
+      const mount = files.mountOf(path)
+      return mount !== null && mount.volume === undefined
+    })
+    missed.clear()
+    waits = found === undefined ? 0 : waits + 1
+    return waits >= MAX_FILE_WAITS ? (found ?? null) : null
+  }
 }
 
 function hostname({ address, spec }: Container, { args }: CommandCall): Output {

@@ -9,6 +9,7 @@ import {
   type StartedNode,
 } from '../images/startup-lines.ts'
 import { zooKeeperPortOf } from '../images/zookeeper-mode.ts'
+import { idOf } from '../servers/kafka-clusters.ts'
 import type { Server } from '../servers/servers.ts'
 import type { ContainerNetwork } from './container-network.ts'
 import type { Container } from './container.ts'
@@ -41,12 +42,17 @@ function linesOf(server: Server, container: Container, network: ContainerNetwork
     .flatMap((each) => (each.isRunning ? each.servers : []))
     .find((each) => each.origin === 'zookeeper' && voters(each) === voters(server))
 
-  const { project } = container
-  const existing = project?.plan.clusters.flatMap((cluster) => project.topicsOf(cluster))
+  const created = container.project?.takeCreatedTopics(server) ?? []
+  const newReplicas = created.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ replicas }) => replicas.includes(Number(idOf(server))))
+      .map(({ partition }) => `${name}-${partition}`),
+  )
   return nodeLines({
     ...describe(server),
     controller: first && describe(first),
-    topics: Object.keys(broker?.topics ?? {}).filter((name) => existing?.includes(name)),
+    topics: created.map(({ name }) => name).filter((name) => name in (broker?.topics ?? {})),
+    newReplicas,
     hasRegistry: Boolean(broker?.registry),
   })
 }

@@ -33,6 +33,8 @@ export interface StartedNode extends StartedServer {
   readonly controller?: StartedServer | undefined
   /** The topics that the image's entry point has created. */
   readonly topics?: readonly string[]
+  /** The partitions of such topics that this broker hosts, as `orders-0`. */
+  readonly newReplicas?: readonly string[]
   /** Whether Redpanda serves its own registry. */
   readonly hasRegistry?: boolean
 }
@@ -44,7 +46,7 @@ const CONNECT = 'org.apache.kafka.connect.runtime'
 const HERDER = `${CONNECT}.distributed.DistributedHerder`
 
 export function nodeLines(node: StartedNode): LogLine[] {
-  const { image, release, properties, origin, topics = [] } = node
+  const { image, release, properties, origin, topics = [], newReplicas = [] } = node
   const isZk = origin === 'zookeeper'
   // ZooKeeper mode ended with Kafka 3.9, but the tag of an image may name no release.
   const since = isAtLeast(isZk && isAtLeast(release)('4.0') ? '3.9' : release)
@@ -98,6 +100,7 @@ export function nodeLines(node: StartedNode): LogLine[] {
     [isZk && since('2.8'), channel, recordedController(node, since)],
     [isZkController && isConfluent && balancesLeaders, ZK_CONTROLLER, `[Controller id=${id}] Checking need to trigger auto leader balancing`, 'TRACE'],
     [vendorOf(image) === 'wurstmeister', ENTRY_POINT, topics.map((name) => `creating topics: ${name}`)],
+    [since('2.4'), 'kafka.cluster.Partition', newReplicas.map((name) => `[Partition ${name} broker=${id}] Log loaded for partition ${name} with initial high watermark 0`)],
     [true, ENTRY_POINT, topics.map((name) => `Created topic ${name}.`)],
     [node.hasRegistry === true, REDPANDA, 'Started Schema Registry listening at'],
     [!isKafka, REDPANDA, 'Started Kafka API server listening at'],

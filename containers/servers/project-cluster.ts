@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { present } from '../../src/base/assert.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { LogLevel } from '../../src/base/log-options.ts'
+import type { TopicDescription } from '../../src/client/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Broker, Cluster, StartClusterOptions } from '../../fixture/index.ts'
 import {
@@ -85,24 +86,30 @@ export async function startNodes(context: ClusterContext): Promise<Cluster> {
   )
 }
 
-/** Creates the topics that the images' variables list. As in Docker, a failure stops no container. */
+/**
+ * Creates the topics that the images' variables list, and returns those that are new. As in Docker,
+ * a failure stops no container.
+ */
 export async function createImageTopics(
   k: Cluster,
   { topics, brokers: [broker] }: KafkaCluster,
   log: ClusterContext['log'],
-): Promise<void> {
-  if (broker === undefined) return
+): Promise<TopicDescription[]> {
+  if (broker === undefined) return []
 
+  const all: TopicDescription[] = []
   for (const [name, options] of topics) {
     try {
       const created = await k.admin.createTopics([newTopic(name, options, -1)], {
         ifNotExists: true,
       })
       await k.admin.topics.untilBrokersKnow(created)
+      if (created.length > 0) all.push(...(await k.admin.topics.describeByMetadata([name])))
     } catch (error) {
       log(broker.service.name, `warning: Cannot create topic "${name}": ${messageOf(error)}`)
     }
   }
+  return all
 }
 
 export function startError(

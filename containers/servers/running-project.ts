@@ -2,6 +2,7 @@
 import { present } from '../../src/base/assert.ts'
 import { KafketteError, TimeoutError } from '../../src/base/errors.ts'
 import type { LogLevel } from '../../src/base/log-options.ts'
+import type { TopicDescription } from '../../src/client/index.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { systemMonotonicMs } from '../../src/real/system-timers.ts'
 import { poll, within } from '../../src/real/until.ts'
@@ -59,6 +60,7 @@ export class RunningProject {
   readonly #starts = new Map<KafkaCluster, Promise<Cluster>>()
   readonly #clusters = new Map<KafkaCluster, Cluster>()
   readonly #topics = new Map<KafkaCluster, readonly string[]>()
+  readonly #createdTopics = new Map<Server, readonly TopicDescription[]>()
   /** The brokers and controllers that have become ready. */
   readonly #nodes = new Map<Server, Broker>()
   /** The latest process of each Connect worker and registry. */
@@ -120,6 +122,13 @@ export class RunningProject {
   /** The topics that existed when the project became ready, except those of the servers. */
   topicsOf(cluster: KafkaCluster): readonly string[] {
     return this.#topics.get(cluster) ?? []
+  }
+
+  /** The topics that the images have created in a broker's cluster. A restart creates none. */
+  takeCreatedTopics(broker: Server): readonly TopicDescription[] {
+    const topics = this.#createdTopics.get(broker) ?? []
+    this.#createdTopics.delete(broker)
+    return topics
   }
 
   /** Resolves when every server is ready and the topics exist. Leaves nothing running if it fails. */
@@ -209,7 +218,11 @@ export class RunningProject {
     })
     this.#clusters.set(cluster, k)
 
-    await within({ timeoutMs: Infinity, signal }, createImageTopics(k, cluster, log))
+    const created = await within(
+      { timeoutMs: Infinity, signal },
+      createImageTopics(k, cluster, log),
+    )
+    for (const broker of cluster.brokers) this.#createdTopics.set(broker, created ?? [])
     return k
   }
 

@@ -67,3 +67,20 @@ it('forwards the ports of socat to other containers, and not to this machine', a
   expect(connections).toBe(0)
   expect(printed.at(-1)).toContain('socat can forward only to a container')
 })
+
+it('logs the topics that an image creates, but not again after a restart', async () => {
+  const { run, logs, call } = await startDocker()
+  const env = {
+    KAFKA_ZOOKEEPER_CONNECT: 'localhost:2181',
+    KAFKA_ADVERTISED_HOST_NAME: 'kafka',
+    KAFKA_CREATE_TOPICS: 'orders:2:1',
+  }
+  const count = async (text: string) => (await logs('kafka')).split(text).length - 1
+  await run('kafka', 'wurstmeister/kafka', env)
+  await expect.poll(() => count('Created topic orders.')).toBe(1)
+  expect(await count('Log loaded for partition orders-1 with initial high watermark 0')).toBe(1)
+
+  await call('POST /containers/kafka/restart')
+  await expect.poll(() => count('started (kafka.server.KafkaServer)')).toBe(2)
+  expect([await count('Created topic'), await count('Log loaded')]).toEqual([1, 2])
+})

@@ -220,16 +220,16 @@ describe('the scripts of a project', () => {
     expect(unfinished).toEqual([])
   })
 
-  it('do not run after a failure that they must wait for', async () => {
-    const { unfinished, log } = await run({
-      lost: scriptService(`${CREATE} bad`),
-      blocked: scriptService(`${CREATE} a`, {
-        depends_on: { lost: { condition: 'service_completed_successfully' } },
-      }),
-      free: scriptService(`${CREATE} b`, { depends_on: ['lost'] }),
-    })
-    expect(unfinished).toEqual(['lost', 'blocked'])
+  it('run after a failure, unless they need that script to succeed', async () => {
+    const lost = scriptService(`${CREATE} bad`)
+    const free = scriptService(`${CREATE} b`, { depends_on: ['lost'] })
+    const { unfinished, log } = await run({ lost, free })
+    expect(unfinished).toEqual(['lost'])
     expect(log).toContain('no server listens at kafka:1')
+
+    const depends_on = { lost: { condition: 'service_completed_successfully' } }
+    const blocked = scriptService(`${CREATE} a`, { depends_on })
+    await expect(run({ lost, blocked })).rejects.toThrow('blocked needs lost to complete')
   })
 
   it('do not produce to a topic that an unsupported program might have created', async () => {
