@@ -1,12 +1,10 @@
 import { Command, Option } from 'commander'
 import { LANGUAGE_NAMES } from '../../teaching/exercises/languages.ts'
-import type { InitFlags, RunFlags } from '../exercise/run-exercise.ts'
+import type * as Actions from '../exercise/run-exercise.ts'
 import { OutputOption } from '../output-option.ts'
 
-type Actions = typeof import('../exercise/run-exercise.ts')
-
 /** Imported lazily to keep --help and usage errors fast. */
-const load = (): Promise<Actions> => import('../exercise/run-exercise.ts')
+const load = (): Promise<typeof Actions> => import('../exercise/run-exercise.ts')
 
 export function exerciseCommand(): Command {
   const exercise = new Command('exercise')
@@ -24,7 +22,9 @@ export function exerciseCommand(): Command {
         .makeOptionMandatory(),
     )
     .option('--from <folder>', "take a teacher's exercises instead of the built-in ones")
-    .action(async (directory: string, flags: InitFlags) => (await load()).init(directory, flags))
+    .action(async (directory: string, flags: Actions.InitFlags) =>
+      (await load()).init(directory, flags),
+    )
 
   exercise
     .command('run')
@@ -35,7 +35,9 @@ export function exerciseCommand(): Command {
     .option('--json', 'print the grades as JSON')
     .addOption(new OutputOption('--junit <file>', 'also write the grades as JUnit XML', 'junit'))
     .addHelpText('after', `\n${RIGHTS}`)
-    .action(async (given: string | undefined, flags: RunFlags) => (await load()).run(given, flags))
+    .action(async (given: string | undefined, flags: Actions.RunFlags) =>
+      (await load()).run(given, flags),
+    )
 
   exercise
     .command('watch')

@@ -79,9 +79,6 @@ function checkScenario(path: string, grading: Grading): void {
   try {
     defineScenario(scenarioOf(grading, app))
   } catch (error) {
-    const problem = messageOf(error)
-      .replace(/^scenario(\.|: )/, '')
-      .replace('expect[0]', 'expect')
-    throw new ConfigError(`${path}: ${grading.name}: ${problem}`)
+    throw new ConfigError(`${path}: exercise "${grading.name}": ${messageOf(error)}`)
   }
 }

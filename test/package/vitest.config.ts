@@ -6,7 +6,7 @@ import { CORE_TAG } from '../../tools/tests/tiers.ts'
 
 const LANGUAGES = [
   'test/package/languages.test.ts',
-  'test/package/{bindings,docker-api,lesson-code}/*.test.ts',
+  'test/package/{bindings,docker-api,exercises,lesson-code}/*.test.ts',
 ]
 const SUITES: Readonly<Record<string, string[]>> = {
   languages: LANGUAGES,
