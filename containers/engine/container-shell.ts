@@ -120,17 +120,21 @@ export async function runProcess(
   await files.exchangeVolumes()
   if (outcome.kind === 'exited') write(outcome)
 
-  return resultOf(outcome, shell, words)
+  return resultOf(outcome, shell, spec, words)
 }
 
-function resultOf(outcome: ShellOutcome, shell: Shell, words: readonly string[]): ProcessResult {
-  const { files, options } = shell
+function resultOf(
+  outcome: ShellOutcome,
+  shell: Shell,
+  spec: ContainerSpec,
+  words: readonly string[],
+): ProcessResult {
   const reason = findGap(outcome, shell.skippedProgram)
   if (reason === null) return outcome.kind === 'exited' ? outcome : { kind: 'idle' }
 
   const concernsSecurity =
     (outcome.kind === 'stopped' && outcome.concernsSecurity) ||
-    changesSecurity(reachableText({ ...options.service, files: files.snapshot() }, words))
+    changesSecurity(reachableText({ ...spec, files: shell.files.snapshot() }, words))
   return { kind: 'unsupported', reason: printable(reason), concernsSecurity }
 }
 

@@ -52,8 +52,8 @@ describe.each(LANGUAGE_NAMES)('in %s', (language) => {
       coreIf(name === IN_EVERY_RUN),
       async () => {
         const { run, reasons, replay } = await grade(name, 1)
-        expect(run?.violation?.kind, reasons.join('\n')).toBe(FAILURES[name]!.kind)
         expect(reasons.join('\n')).toMatch(FAILURES[name]!.evidence)
+        expect(run?.violation?.kind).toBe(FAILURES[name]!.kind)
         expect(reasons.length).toBeLessThanOrEqual(3)
         expect(replay).toMatch(/\.html$/)
 
