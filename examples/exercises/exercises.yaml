@@ -5,7 +5,7 @@ exercises:
     task: Copy each order to "payments". No order may be lost, even if a broker rejects a write.
     expect: { output: payments, guarantee: at-least-once, values: input }
     faults:
-      - { fault: error, api: Produce, error: TOPIC_AUTHORIZATION_FAILED }
+      - { fault: error, api: Produce, error: UNKNOWN_SERVER_ERROR }
     hints:
       - A send returns before the broker has responded. When does your program learn that it failed?
       - The consumer commits an order's offset whether or not the send has succeeded, so it never reads that order again.

@@ -14,7 +14,7 @@ const SOLUTIONS = 'test/vectors/exercise-solutions'
 const IN_EVERY_RUN = 'retry-duplicates'
 /** What each starter's report must show, so that it fails for its own mistake. */
 const FAILURES: Record<string, { kind: string; evidence: RegExp }> = {
-  'ignored-send': { kind: 'lost', evidence: /TOPIC_AUTHORIZATION_FAILED/ },
+  'ignored-send': { kind: 'lost', evidence: /UNKNOWN_SERVER_ERROR/ },
   'order-by-key': { kind: 'check', evidence: /both had the key .* but went to partitions/ },
   rebalance: { kind: 'lost', evidence: /Force a rebalance/ },
   'early-commit': { kind: 'lost', evidence: /Kill the application after the next OffsetCommit/ },
