@@ -40,7 +40,8 @@ exercises:
     task: Copy each order to "payments". No order may be lost, even if the program is killed.
     expect: { output: payments, guarantee: at-least-once, values: input }
     faults:
-      - { fault: kill, target: app, after: OffsetCommit }
+      # A solution with transactions sends no OffsetCommit, so that request cannot be the trigger.
+      - { fault: kill, target: app, before: Produce, topic: payments }
     hints:
       - After a restart, a consumer continues at its committed offset.
       - A commit says that an order is finished. Is that true at the line where your program commits?

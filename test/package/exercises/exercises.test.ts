@@ -17,7 +17,7 @@ const FAILURES: Record<string, { kind: string; evidence: RegExp }> = {
   'ignored-send': { kind: 'lost', evidence: /UNKNOWN_SERVER_ERROR/ },
   'order-by-key': { kind: 'check', evidence: /both had the key .* but went to partitions/ },
   rebalance: { kind: 'lost', evidence: /Force a rebalance/ },
-  'early-commit': { kind: 'lost', evidence: /Kill the application after the next OffsetCommit/ },
+  'early-commit': { kind: 'lost', evidence: /Kill the application before the next Produce/ },
   'poison-record': { kind: 'crashed', evidence: /never gets past the record/ },
   acks: { kind: 'lost', evidence: /did not wait for replication/ },
   'retry-duplicates': { kind: 'duplicated', evidence: /retried a request/ },
