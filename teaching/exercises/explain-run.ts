@@ -25,10 +25,13 @@ function explainViolation(violation: Violation, run: RunReport): string[] {
 }
 
 /** A wrong guess would mislead a student, so an uncertain cause gives way to the record's last requests. */
-function explainCause({ cause, otherCauses = [], timeline, record }: Violation): string[] {
+function explainCause(violation: Violation): string[] {
+  const { cause, otherCauses = [], missingFrom, timeline, record } = violation
   const observations: Partial<Record<Cause, string>> = OBSERVATIONS
   const observation = otherCauses.length === 0 ? observations[cause] : undefined
   if (observation !== undefined) return [observation]
+  // Whatever the cause, a lost record without a partition was in no Produce request.
+  if (missingFrom?.partition === -1) return [OBSERVATIONS['skipped-records']]
 
   const texts = timeline.map(({ text }) => text)
   const last = record === null ? -1 : texts.findLastIndex((text) => text.includes(record.id))
