@@ -88,7 +88,9 @@ exercises:
     task: Copy each order to "payments" exactly once, even if the program is killed.
     expect: { output: payments, guarantee: exactly-once, values: input }
     faults:
-      - { fault: kill, target: app, after: EndTxn }
+      # Every solution commits offsets in one of these two ways, with or without transactions.
+      - { fault: kill, target: app, before: [OffsetCommit, TxnOffsetCommit] }
+      - { fault: kill, target: app, after: [OffsetCommit, TxnOffsetCommit] }
     hints:
       - Your program makes two writes for an order, the payment and the offset. What if it is killed between them?
       - Swapping the two would lose the order instead. They must succeed or fail together.

@@ -16,10 +16,13 @@ function explainViolation(violation: Violation, run: RunReport): string[] {
   if (kind === 'check') return run.checks.flatMap(({ passed, detail }) => (passed ? [] : detail))
   if (kind === 'crashed' || kind === 'stalled') return [firstLine(summary), ...explainStall(run)]
 
-  const fault = run.faults.findLast(({ firedMs }) => firedMs !== null)
+  const faults = run.faults.flatMap(({ firedMs, description }) =>
+    firedMs === null ? [] : description,
+  )
+  const label = faults.length === 1 ? 'Fault' : 'Faults'
   return [
     firstLine(summary),
-    ...(fault === undefined ? [] : [`Fault: ${fault.description}`]),
+    ...(faults.length === 0 ? [] : [`${label}: ${faults.join('. ')}`]),
     ...explainCause(violation),
   ]
 }

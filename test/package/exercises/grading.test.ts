@@ -92,6 +92,18 @@ describe('a program does not pass if it', () => {
       () => change('poison-record', 'order.customer.toLowerCase()', 'null'),
       'is invalid, but went to "payments"',
     ],
+    [
+      'commits its offsets just before its transaction',
+      'transaction',
+      () =>
+        change(
+          'transaction',
+          /await transaction\.sendOffsets.*/,
+          'await consumer.commitOffsets([{ topic, partition, offset: nextOffset }])',
+        ),
+      'was lost',
+    ],
+    ['uses no transaction', 'transaction', () => solutionOf('acks'), 'is in the output 2 times'],
     ['does not compile', 'acks', () => 'const = 1', 'SyntaxError'],
   ])('%s', async (_, name, source, reason) => {
     const project = await createCourse()

@@ -6,13 +6,17 @@ const kafka = new Kafka({
   retry: { initialRetryTime: 20, maxRetryTime: 300, retries: 20 },
   logLevel: logLevel.NOTHING,
 })
-const consumer = kafka.consumer({ groupId: 'payments', heartbeatInterval: 300, maxWaitTimeInMs: 100 })
+const consumer = kafka.consumer({
+  groupId: 'payments',
+  heartbeatInterval: 300,
+  maxWaitTimeInMs: 100,
+})
 const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
 
 // After an error, the program exits, and the grader restarts it, as Kubernetes would.
 consumer.on(consumer.events.CRASH, ({ payload }) => {
-console.error(payload.error.cause ?? payload.error)
-process.exit(1)
+  console.error(payload.error.cause ?? payload.error)
+  process.exit(1)
 })
 
 await producer.connect()
@@ -20,8 +24,8 @@ await consumer.connect()
 await consumer.subscribe({ topics: ['orders'], fromBeginning: true })
 
 await consumer.run({
-eachMessage: async ({ message }) => {
-const payment = { key: message.key, value: message.value }
-await producer.send({ topic: 'payments', messages: [payment], acks: -1 })
-},
+  eachMessage: async ({ message }) => {
+    const payment = { key: message.key, value: message.value }
+    await producer.send({ topic: 'payments', messages: [payment], acks: -1 })
+  },
 })
