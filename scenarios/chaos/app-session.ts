@@ -22,6 +22,7 @@ import {
   connectorAppOf,
   deliveriesOf,
   hasEffect,
+  hasInvalidInput,
   inputOf,
   isInline,
   isRemote,
@@ -79,7 +80,7 @@ export function rulesOf(scenario: Scenario, plan: InputPlan): Rules {
   return {
     targets: [],
     input: isFinite ? 'finite' : (input ?? workload) === undefined ? 'none' : 'unlimited',
-    hasUndecodable: input?.undecodable === true,
+    hasUndecodable: hasInvalidInput(scenario),
     app: app === undefined ? 'none' : typeof app === 'function' ? 'function' : process,
     hasRequests:
       isInline(scenario) && !deliveriesOf(scenario).some((each) => isRemote(each, scenario)),

@@ -23,6 +23,12 @@ export function inputOf({ input }: Scenario): Input | null {
   return typeof input === 'string' ? { topic: input } : (input ?? null)
 }
 
+/** Invalid input counts as a fault, so the application may crash before any other. */
+export function hasInvalidInput(scenario: Scenario): boolean {
+  const input = inputOf(scenario)
+  return input?.undecodable === true || input?.hasInvalidRecords === true
+}
+
 export function commandOf({ app }: Scenario): AppCommand | null {
   if (app === undefined || typeof app === 'function' || 'connectors' in app) return null
   return 'command' in app ? app : { command: app }

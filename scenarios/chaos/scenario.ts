@@ -215,6 +215,8 @@ export interface Input extends ProduceOptions {
   readonly isSample?: boolean
   /** @internal Whether the function `records` gives IDs that no earlier run had. */
   readonly hasUniqueIds?: boolean
+  /** @internal Whether some of `records` are invalid on purpose. */
+  readonly hasInvalidRecords?: boolean
   /**
    * Records per second, from 1 to 10,000, or a tenth while the output lags by 0.4 s.
    * @defaultValue 50

@@ -114,6 +114,7 @@ const input = object({
   undecodable: optional(boolean),
   isSample: optional(boolean),
   hasUniqueIds: optional(boolean),
+  hasInvalidRecords: optional(boolean),
   // `k.produce` checks the schemas.
   keySchema: optional(v.unknown()),
   valueSchema: optional(v.unknown()),

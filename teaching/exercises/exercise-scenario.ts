@@ -59,6 +59,7 @@ export function scenarioOf(grading: Grading, app: Scenario['app']): Scenario {
       topic: input,
       records: (index) => (records[index] ??= createRecord(index)),
       hasUniqueIds: true,
+      hasInvalidRecords: deadLetter !== undefined,
     },
     faults,
     expect: [

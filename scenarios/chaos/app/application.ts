@@ -5,7 +5,7 @@ import { hasFired, isActive } from '../history/fault-record.ts'
 import type { Recorder } from '../history/recorder.ts'
 import type { FaultStep } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
-import { inputOf } from '../scenario-fields.ts'
+import { hasInvalidInput } from '../scenario-fields.ts'
 import type { RunContext, Scenario } from '../scenario.ts'
 import type { Conclusion, RunJudgement } from '../verdict/judge.ts'
 import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
@@ -133,7 +133,7 @@ export async function requireFault(
 ): Promise<void> {
   const hasFault = (): boolean =>
     history.faults.some(hasFired) ||
-    (inputOf(scenario)?.undecodable === true && history.events.some(({ kind }) => kind === 'fetch'))
+    (hasInvalidInput(scenario) && history.events.some(({ kind }) => kind === 'fetch'))
 
   if (await clock.until(LOG_DELAY_MS, hasFault)) return
   throw new KafketteError('APPLICATION', withOutput(app, `${failure} before the first fault`))

@@ -104,6 +104,17 @@ describe('a program does not pass if it', () => {
       'was lost',
     ],
     ['uses no transaction', 'transaction', () => solutionOf('acks'), 'is in the output 2 times'],
+    [
+      'crashes at an invalid order before the fault',
+      'poison-record',
+      () =>
+        change(
+          'poison-record',
+          /eachMessage: [^]*/,
+          'eachMessage: async ({ message }) => JSON.parse(message.value).customer.length })',
+        ),
+      'never gets past the record',
+    ],
     ['does not compile', 'acks', () => 'const = 1', 'SyntaxError'],
   ])('%s', async (_, name, source, reason) => {
     const project = await createCourse()

@@ -15,7 +15,7 @@ import { instanceEnvironment } from '../../app/instance.ts'
 import type { ProcessEntry } from '../../history/evidence.ts'
 import { hasFired } from '../../history/fault-record.ts'
 import { quote } from '../../record-id.ts'
-import { commandOf, inputOf } from '../../scenario-fields.ts'
+import { commandOf, hasInvalidInput } from '../../scenario-fields.ts'
 import { ProcessIncarnation, type SimulatedInstance } from './incarnation.ts'
 import type { SimulatedKafka } from './simulated-kafka.ts'
 import { createProcess, type Surroundings } from './create-process.ts'
@@ -245,7 +245,7 @@ export class SimulatedApp implements Application {
 
     this.#lastToCrash = ended
     const hadBadInput =
-      inputOf(scenario)?.undecodable === true && history.events.some(({ kind }) => kind === 'fetch')
+      hasInvalidInput(scenario) && history.events.some(({ kind }) => kind === 'fetch')
     if (!history.faults.some(hasFired) && !hadBadInput) {
       throw new KafketteError('APPLICATION', withOutput(this, `${failure} before the first fault`))
     }
