@@ -13,6 +13,7 @@ export interface ApplicationMap {
   readonly groupLinks: readonly GroupLink[]
   readonly errors: readonly ClientError[]
   readonly connectors: readonly MappedConnector[]
+  readonly growingLags: readonly GrowingLag[]
   /** Records per second, by `topic-partition`. Idle partitions are omitted. */
   readonly partitionRates: readonly (readonly [partition: string, rate: number])[]
   /** Whether a memory limit has dropped some of the traffic. */
@@ -26,6 +27,14 @@ export interface ApplicationFlow extends FlowCount {
   readonly firstRecordMs?: number
   /** Empty for a producer or a share consumer. */
   readonly fetchedByPartition?: readonly (readonly [partition: number, records: number])[]
+}
+
+/** A group whose total lag has kept growing for `durationMs`, and its lag before and after. */
+export interface GrowingLag {
+  readonly group: string
+  readonly from: number
+  readonly to: number
+  readonly durationMs: number
 }
 
 export interface MappedConnector {

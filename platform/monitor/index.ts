@@ -1,2 +1,3 @@
+export type { GroupStatus } from './evaluator.ts'
 export { LagMonitor } from './lag-monitor.ts'
 export type { LagMonitorOptions } from './settings.ts'

@@ -1,5 +1,5 @@
 import type { ClientError } from '../../../../failures/history/traffic-counts.ts'
-import type { ApplicationMap, ApplicationFlow } from '../../../model/application.ts'
+import type { ApplicationMap, ApplicationFlow, GrowingLag } from '../../../model/application.ts'
 import {
   hasRecords,
   topicOf,
@@ -42,6 +42,7 @@ export interface ServiceNode extends MapService {
   /** Whether some of its clients have a library's default client ID. */
   hasDefaultId: boolean
   readonly groupStates: GroupState[]
+  readonly growingLags: GrowingLag[]
   readonly edges: Edge[]
   readonly errors: ClientError[]
 }
@@ -148,6 +149,9 @@ class GraphBuilder {
     const { assignments = [], offsets = [], lags = [] } = group
     const service = this.#addService(this.#index.ofGroup(group.id))
     service.groupStates.push(group)
+    service.growingLags.push(
+      ...this.#application.growingLags.filter((lag) => lag.group === group.id),
+    )
 
     for (const { client, partitions } of assignments) {
       this.#addService(service, client)
@@ -259,6 +263,7 @@ class GraphBuilder {
       clientIds: new Set(),
       hasDefaultId: false,
       groupStates: [],
+      growingLags: [],
       edges: [],
       errors: [],
     }

@@ -1,3 +1,4 @@
+import type { GrowingLag } from '../../../model/application.ts'
 import { formatCount, formatNumber } from '../../format.ts'
 import type { Edge, MapNode, ServiceNode, TopicNode } from './graph.ts'
 
@@ -63,9 +64,10 @@ export function edgeLabel(edge: Edge): readonly Status[] {
   }
   if (edge.isRateShared && edge.isActive) lines.push({ text: 'shared', tone: 'idle' })
   if (lag !== null) {
+    const isBehind = hasNoMembers(edge.service) || edge.service.growingLags.length > 0
     lines.push({
       text: `lag ${abbreviate(lag)}${edge.isLagPartial ? '+' : ''}`,
-      tone: lag > 0 && hasNoMembers(edge.service) ? 'warn' : 'idle',
+      tone: lag > 0 && isBehind ? 'warn' : 'idle',
     })
   }
 
@@ -94,6 +96,11 @@ export function describeEdge(edge: Edge): string {
   const figures = edgeLabel(edge).map(({ text }) => text)
   const sentence = `${edge.service.name} ${EDGE_VERBS[edge.kind]} ${edge.topic.name}`
   return figures.length === 0 ? sentence : `${sentence}: ${figures.join(' ')}`
+}
+
+export function describeGrowth({ group, from, to, durationMs }: GrowingLag): string {
+  const change = `from ${formatNumber(from)} to ${formatNumber(to)}`
+  return `The lag of group "${group}" has grown ${change} in the last ${Math.round(durationMs / 1000)} s.`
 }
 
 function topicStatus({ partitions }: TopicNode): Status {
@@ -127,6 +134,7 @@ function serviceStatus(service: ServiceNode): Status {
   if (hasNoMembers(service)) {
     return { text: 'no members', tone: edges.some(({ lag }) => (lag ?? 0) > 0) ? 'warn' : 'idle' }
   }
+  if (service.growingLags.length > 0) return { text: 'lag keeps growing', tone: 'warn' }
 
   const isActive = edges.some((edge) => edge.isActive)
   return isActive ? { text: roleOf(service), tone: 'normal' } : { text: 'idle', tone: 'idle' }

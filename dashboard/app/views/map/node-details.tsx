@@ -13,7 +13,7 @@ import {
   type ServiceNode,
   type TopicNode,
 } from './graph.ts'
-import { formatAge, formatRate, kindNameOf, statusOf } from './labels.ts'
+import { describeGrowth, formatAge, formatRate, kindNameOf, statusOf } from './labels.ts'
 import type { Selection } from './map-drawing.tsx'
 
 const LISTED_ITEMS = 10
@@ -122,7 +122,10 @@ function Problems({ node, nowMs }: DetailsProps): JSX.Element {
     const responses = formatCount(count, `${api} response`)
     return `${error}${subject}: ${responses} to client "${clientId}" (latest: ${formatAge(nowMs - lastMs)})`
   })
-  const causes = node.kind === 'topic' ? stallsOf(node) : (node.connector?.failures ?? [])
+  const causes =
+    node.kind === 'topic'
+      ? stallsOf(node)
+      : [...(node.connector?.failures ?? []), ...node.growingLags.map(describeGrowth)]
   const problems = [...causes, ...errors.sort()]
 
   return (

@@ -57,7 +57,12 @@ function failure(api: string, error: string, rest: Partial<ClientError> = {}): C
 
 function graphOf(evidence: Partial<ApplicationMap>, groups: GroupState[] = [], stall?: string) {
   const lists = { flows: [], groupLinks: [], errors: [], connectors: [], partitionRates: [] }
-  const cluster = { bootstrapServers: '', ownClientId: 'own', internalTopics: ['configs'] }
+  const cluster = {
+    growingLags: [],
+    bootstrapServers: '',
+    ownClientId: 'own',
+    internalTopics: ['configs'],
+  }
   const leadership = { leader: 1, leaderEpoch: 0, isr: [1], minInsyncReplicas: 1, stall }
   const partitions = TOPICS.flatMap((topic) =>
     [0, 1].map((partition) => ({
@@ -81,6 +86,16 @@ const edgesOf = (graph: Graph, filter: Partial<MapFilter> = {}) =>
     .sort()
 const statusIn = ({ nodes }: Graph, id: string) =>
   statusOf(nodes.find((node) => node.id === id)!).text
+
+it('counts a group whose lag keeps growing as a problem, and no other group that lags', () => {
+  const offsets = { offsets: [['orders-0', 1]], lags: [511] } as const
+  const groups = [group('billing', ['billing'], offsets), group('audit', ['audit'], offsets)]
+  const growingLags = [{ group: 'billing', from: 167, to: 511, durationMs: 22_000 }]
+  const graph = graphOf({ growingLags }, groups)
+
+  expect(edgesOf(graph, { showsOnlyProblems: true })).toEqual(['billing reads orders: lag 511+'])
+  expect(graph.nodes.map((node) => statusOf(node).text)).toContain('lag keeps growing')
+})
 
 describe('a group without committed offsets', () => {
   const COUNTED = 'billing reads orders: 2/s 3,000 read, no commit'
