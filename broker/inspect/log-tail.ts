@@ -1,4 +1,4 @@
-import { cellText } from '../../src/base/cell-text.ts'
+import { cellContent, type CellContent } from '../../src/base/cell-text.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import { peekFile } from '../../src/ports/peek-file.ts'
 import { BatchDecoder } from '../../src/wire/batch-records.ts'
@@ -29,10 +29,8 @@ export interface TailStatus {
   readonly cells: readonly CellStatus[]
 }
 
-interface CellStatus {
+interface CellStatus extends CellContent {
   readonly offset: number
-  readonly key: string | null
-  readonly value: string | null
   readonly transaction?: 'open' | 'committed' | 'aborted'
   readonly marker?: 'commit' | 'abort'
   readonly isUnread?: true
@@ -157,9 +155,9 @@ function decode(disk: Disk, batch: Batch, budget: TailBudget): readonly CellStat
     const decoder = new BatchDecoder(plain, 0, { ...header, codec: 0, sizeBytes: plain.length })
     const cells: CellStatus[] = []
     while (decoder.hasNext) {
-      const { offset, key, value } = decoder.next()
-      if (offset <= header.lastOffset - TAIL_OFFSETS) continue
-      cells.push({ offset, key: cellText(key), value: cellText(value) })
+      const record = decoder.next()
+      if (record.offset <= header.lastOffset - TAIL_OFFSETS) continue
+      cells.push({ offset: record.offset, ...cellContent(record) })
     }
     return cells
   } catch {

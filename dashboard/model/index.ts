@@ -6,7 +6,7 @@ export {
   type OffsetChange,
   type PluginSetting,
 } from './admin.ts'
-export type { ApplicationMap, ApplicationFlow, MappedConnector } from './application.ts'
+export type { ApplicationMap, ApplicationFlow, GrowingLag, MappedConnector } from './application.ts'
 export { isTaught, type Concept } from './concepts.ts'
 export type { Exhibit, SchemasState, SerializedRecord } from './exhibit.ts'
 export type { FeedItem } from './feed-item.ts'
@@ -24,6 +24,7 @@ export {
   type LogCell,
   type LogState,
   type LogTail,
+  topicOf,
   type NodeState,
   type FramePartition,
   type ProcessState,
@@ -42,6 +43,8 @@ export {
   type PageData,
   type StreamMessage,
 } from './page-data.ts'
+export { parseCondition, type Condition } from './parse-condition.ts'
+export { matchCondition, type PartText } from './match-condition.ts'
 export { hasExited } from './process-state.ts'
 export { MAX_COUNTED_RECORDS, type GroupCounts, type RecordCounts } from './record-counts.ts'
 export { compileSearch, findMatch, MAX_SEARCH_LENGTH } from './record-search.ts'

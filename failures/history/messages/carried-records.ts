@@ -1,4 +1,4 @@
-import { cellText } from '../../../src/base/cell-text.ts'
+import { cellContent, cellText } from '../../../src/base/cell-text.ts'
 import { isMessageSet } from '../../../src/wire/batch-header.ts'
 import { decodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import type { Fetched } from '../facts.ts'
@@ -73,7 +73,11 @@ export function changesMetadata(bytes: Buffer | null): boolean {
   return false
 }
 
-function cellOf({ offset, key, value, marker }: BatchRecord): CarriedRecord {
-  const cell = { offset, key: cellText(key), value: cellText(value), ...(marker && { marker }) }
-  return isConnectSecret(cell) ? { ...cell, value: HIDDEN } : cell
+function cellOf(record: BatchRecord): CarriedRecord {
+  const { offset, key, value, marker } = record
+  // A marker's key and value start with a version number, which looks like a schema prefix.
+  if (marker !== undefined) return { offset, key: cellText(key), value: cellText(value), marker }
+
+  const cell = { offset, ...cellContent(record) }
+  return isConnectSecret(cell) ? { offset, key: cell.key, value: HIDDEN } : cell
 }

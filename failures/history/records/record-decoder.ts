@@ -17,8 +17,13 @@ interface RawRecord {
   readonly headers?: Headers
 }
 
+interface DecodedSchema extends Pick<ParsedSchema, 'type'> {
+  readonly id: SchemaId
+  readonly isInHeader?: true
+}
+
 type DecodedJson =
-  | { readonly json: string; readonly schema: Pick<ParsedSchema, 'type'> & { readonly id: number } }
+  | { readonly json: string; readonly schema: DecodedSchema }
   | { readonly error: string }
 
 /** A payload with its schema. */
@@ -94,20 +99,21 @@ export class RecordDecoder {
     }
   }
 
-  /** Decodes for display. Returns null if the bytes do not start with a schema ID. */
-  toJson(part: 'key' | 'value', bytes: Buffer): DecodedJson | null {
-    if (!hasSchemaPrefix(bytes)) return null
+  /** Decodes for display. Returns null if neither a header nor a prefix names a schema. */
+  toJson(part: 'key' | 'value', bytes: Buffer, headers?: Headers): DecodedJson | null {
+    const id = findSchemaId(part, bytes, headers)
+    if (id === null) return null
 
     // A search may meet millions of unknown IDs, such as 64-bit keys, and throwing is slow.
-    const id = readSchemaId(bytes)
     const known = this.#schemas[part].get(id)
     if (typeof known === 'string') return { error: known }
 
     let origin = ''
     try {
-      const { schema, payload } = this.open(part, bytes)
+      const { schema, payload } = this.open(part, bytes, headers)
       origin = `The data does not match ${schema.type} schema ${id}: `
-      return { json: schema.decodeJson(payload), schema: { type: schema.type, id } }
+      const place = schemaHeaderOf(part, headers) && ({ isInHeader: true } as const)
+      return { json: schema.decodeJson(payload), schema: { type: schema.type, id, ...place } }
     } catch (error) {
       return { error: origin + messageOf(error) }
     }
@@ -124,7 +130,10 @@ function schemaHeaderOf(
 }
 
 function schemaIdOf(part: 'key' | 'value', { [part]: bytes, headers }: RawRecord): SchemaId | null {
-  if (bytes === null) return null
+  return bytes === null ? null : findSchemaId(part, bytes, headers)
+}
+
+function findSchemaId(part: 'key' | 'value', bytes: Buffer, headers?: Headers): SchemaId | null {
   return schemaHeaderOf(part, headers)?.id ?? (hasSchemaPrefix(bytes) ? readSchemaId(bytes) : null)
 }
 

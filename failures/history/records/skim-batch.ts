@@ -1,4 +1,5 @@
 import { PREFIX_BYTES } from '../../../platform/registry/client/wire-format.ts'
+import { SCHEMA_HEADERS } from '../../../src/base/schema-headers.ts'
 import { Reader } from '../../../src/wire/reader.ts'
 import { BATCH_HEADER_BYTES } from '../../../src/wire/record-batch.ts'
 import type { RecordDecoder } from './record-decoder.ts'
@@ -9,6 +10,9 @@ const PARTS = ['key', 'value'] as const
 
 /** Whether decoding may produce a word that the bytes of an uncompressed batch do not contain. */
 export function mayDecodeTo(word: RegExp, batch: Buffer, decoder: RecordDecoder): boolean {
+  // Only a payload with a prefix can be skimmed.
+  if (PARTS.some((part) => batch.includes(SCHEMA_HEADERS[part]))) return true
+
   const reader = new Reader(batch, BATCH_HEADER_BYTES)
   let skimmedChars = 0
 

@@ -256,3 +256,20 @@ it('strikes a record through when its transaction aborts', async () => {
   await page.getByLabel('Committed only').check()
   await page.getByText('No committed records').waitFor()
 })
+
+it('searches by a condition, and explains a malformed one', async () => {
+  const orders = [450, 90, 1200].map((amount) => ({ value: { amount } }))
+  const page = await openTopic('conditions', [...orders, { value: 'if amount > 400' }])
+
+  await search(page, 'amount > 400')
+  await expect.poll(() => values(page)).toEqual(['if amount > 400'])
+  await button(page, 'Use it as a condition').click()
+  await expect.poll(() => values(page)).toEqual(['{"amount":1200}', '{"amount":450}'])
+  expect(await page.locator('td.record-value mark').allTextContents()).toEqual(['1200', '450'])
+  await checkPage(page, 'record-condition')
+
+  await search(page, `amount ${MARKUP}`)
+  await page.getByRole('alert').getByText('Expected "and" or "or"').waitFor()
+  await page.setViewportSize(PHONE)
+  await checkPage(page, 'record-condition-error')
+})

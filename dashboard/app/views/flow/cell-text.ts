@@ -53,7 +53,7 @@ export function longestText(cells: readonly LogCell[]): number {
   return longest
 }
 
-/** A hexadecimal ID keeps its start, like a commit hash, and JSON keeps a field that fits. */
+/** A hexadecimal ID keeps its start, like a commit hash, and JSON keeps a field or a value that fits. */
 function abbreviate(text: string, length: number): string {
   if (text.length <= length) return text
   if (HEX_ID.test(text)) return `${text.slice(0, Math.min(8, length - 2))}…`
@@ -62,11 +62,10 @@ function abbreviate(text: string, length: number): string {
   if (text.startsWith('{"schema":{')) return '{…}'
 
   if (/^\{\s*"/.test(text)) {
-    const fields = Array.from(
-      text.matchAll(JSON_FIELD),
-      ([, name, string, other]) => `${name}: ${string ?? other}`,
-    )
-    return fields.find((field) => field.length <= length) ?? '{…}'
+    const fields = [...text.matchAll(JSON_FIELD)]
+    const named = fields.map(([, name, string, other]) => `${name}: ${string ?? other}`)
+    const unnamed = fields.map(([, , string, other]) => `{${string ?? other}…}`)
+    return [...named, ...unnamed].find((field) => field.length <= length) ?? '{…}'
   }
 
   const isProse = text.length > MAX_TEXT && /\s|…$/.test(text)

@@ -45,7 +45,12 @@ export function draftOf(topic: string, record?: FullRecord): RecordDraft {
 function partOf(original: Payload | null): PartDraft {
   if (original === null) return NULL_PART
 
-  const { text, isBinary, schema, message } = original
+  const { text, isBinary, schema, message, hex, isTruncated, sizeBytes } = original
+  // The server's serializers write a prefix, which would contradict the header.
+  if (schema?.isInHeader === true && hex !== undefined) {
+    return partOf({ text: hex, isBinary: true, isTruncated, sizeBytes })
+  }
+
   const plain = isBinary ? 'hex' : 'text'
   return {
     text,
@@ -118,7 +123,7 @@ function inputOf(part: PartDraft, originalSubject?: string): PayloadInput | unde
     return {
       text,
       subject: originalSubject,
-      schemaId: original?.schema?.id,
+      schemaId: original?.schema && Number(original.schema.id),
       message: original?.message,
     }
   }

@@ -16,7 +16,7 @@ export function JsonTree({ json }: { readonly json: string }): JSX.Element {
   return <Container name={null} text={json.trim()} depth={0} openLines={OPEN_LINES} />
 }
 
-interface ContainerProps extends JsonMember {
+interface ContainerProps extends Omit<JsonMember, 'start'> {
   readonly depth: number
   /** The number of lines that are expanded initially. */
   readonly openLines: number

@@ -72,7 +72,7 @@ function Content({
       {decodeWarning !== undefined && <p class="callout warn">Incomplete: {decodeWarning}</p>}
       {isTruncated && <p class="callout warn">This page has only a part of the {part}.</p>}
       {body}
-      {schema !== undefined && topic !== undefined && (
+      {typeof schema?.id === 'number' && topic !== undefined && (
         <FoldedSchema subject={`${topic}-${part}`} id={schema.id} />
       )}
     </>

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { parseCondition } from '../../../model/parse-condition.ts'
 import type { RecordQuery } from '../../../model/records.ts'
 import {
   Checkbox,
@@ -8,6 +9,7 @@ import {
   TextField,
   type FormValues,
 } from '../../components/fields.tsx'
+import { CONDITION_SCOPE, ConditionHelp, placeholderOf } from './condition-help.tsx'
 
 const SCOPES = [
   ['all', 'Anywhere'],
@@ -15,6 +17,7 @@ const SCOPES = [
   ['value', 'In values'],
   ['headers', 'In headers'],
   ['exactKey', 'Exact key'],
+  CONDITION_SCOPE,
 ] as const
 const STARTS = [
   ['newest', 'Newest first'],
@@ -36,6 +39,9 @@ export function RecordFilters({
 }: RecordFiltersProps): JSX.Element {
   const firstStart = initial.offset === undefined ? 'newest' : 'offset'
   const [start, setStart] = useState(firstStart)
+  const [search, setSearch] = useState('')
+  const [scope, setScope] = useState('all')
+  const isCondition = scope === 'condition'
   const partitions = Array.from(
     { length: partitionCount },
     (_, id) => [id, `Partition ${id}`] as const,
@@ -52,11 +58,12 @@ export function RecordFilters({
             label="Search text"
             name="search"
             type="search"
-            placeholder="Search keys, values, headers"
+            placeholder={placeholderOf(isCondition)}
+            onChange={setSearch}
           />
           <button>Search</button>
         </div>
-        <SelectField label="Search in" name="searchIn" choices={SCOPES} />
+        <SelectField label="Search in" name="searchIn" choices={SCOPES} onChange={setScope} />
         <SelectField
           label="Partitions to read"
           name="partition"
@@ -83,6 +90,7 @@ export function RecordFilters({
         {start === 'time' && <TextField label="Local time" name="time" type="time" isRequired />}
         <Checkbox label="Committed only" name="committedOnly" />
       </Form>
+      <ConditionHelp search={search} isCondition={isCondition} />
     </div>
   )
 }
@@ -97,6 +105,10 @@ function submitChoice({ target }: Event): void {
 }
 
 function queryOf(topic: string, values: FormValues): RecordQuery {
+  const isCondition = values('searchIn') === 'condition' && values('search') !== ''
+  const parsed = isCondition && parseCondition(values('search'))
+  if (parsed && 'error' in parsed) throw new Error(parsed.error)
+
   const start = values('start')
   return {
     topic,

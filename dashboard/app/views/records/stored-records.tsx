@@ -2,30 +2,33 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Frame } from '../../../model/frame.ts'
+import { matchCondition } from '../../../model/match-condition.ts'
+import { parseCondition, type Condition } from '../../../model/parse-condition.ts'
 import { compileSearch, findMatch, MAX_SEARCH_LENGTH } from '../../../model/record-search.ts'
 import type { Payload } from '../../../model/records.ts'
 import { recordAt, type TraceDetails } from '../../../model/trace.ts'
 import { EmptyState } from '../../components/empty-state.tsx'
-import { TextField } from '../../components/fields.tsx'
+import { SelectField, TextField } from '../../components/fields.tsx'
 import { usePage } from '../../components/pager.tsx'
 import { useDashboard } from '../../state/context.ts'
 import { leaderLogOf } from '../partition-totals.ts'
+import { CONDITION_SCOPE, ConditionHelp, placeholderOf } from './condition-help.tsx'
 import { RecordList } from './record-list.tsx'
 import type { RecordListRow } from './row.ts'
 
 const ROWS_PER_PAGE = 100
+const SCOPES = [['all', 'Anywhere'], CONDITION_SCOPE] as const
 
 export function StoredRecords({ topic }: { readonly topic?: string }): JSX.Element {
   const { frame, trace } = useDashboard()
   const [search, setSearch] = useState('')
+  const [scope, setScope] = useState('all')
   const [opened, setOpened] = useState<readonly string[]>([])
 
   const all = trace === undefined ? sampledRows(frame, topic) : tracedRows(trace, frame.atMs, topic)
-  const { items, pager } = usePage(
-    search === '' ? all : searchRows(all, search),
-    ROWS_PER_PAGE,
-    'records',
-  )
+  const isCondition = scope === 'condition'
+  const { rows, error } = findRows(all, search, isCondition)
+  const { items, pager } = usePage(rows, ROWS_PER_PAGE, 'records')
 
   return (
     <>
@@ -34,19 +37,25 @@ export function StoredRecords({ topic }: { readonly topic?: string }): JSX.Eleme
           <TextField
             label="Search text"
             type="search"
-            placeholder="Search records"
+            placeholder={placeholderOf(isCondition)}
             limits={{ maxLength: MAX_SEARCH_LENGTH }}
             onChange={setSearch}
           />
         </div>
+        <SelectField label="Search in" name="searchIn" choices={SCOPES} onChange={setScope} />
         <span class="muted">
           {trace === undefined
             ? 'The latest replicated records, without headers.'
             : 'Records up to this step, newest first.'}{' '}
-          Long values are truncated.
+          Long values are truncated{isCondition && ', and then have no fields'}.
         </span>
+        <ConditionHelp search={search} isCondition={isCondition} />
       </div>
-      {items.length > 0 ? (
+      {error !== undefined ? (
+        <p class="callout bad" role="status">
+          {error}
+        </p>
+      ) : items.length > 0 ? (
         <RecordList
           rows={items}
           showsTopic={topic === undefined}
@@ -97,6 +106,32 @@ function payloadOf(text: string | null): Payload | null {
   return text === null
     ? null
     : { text, isBinary: false, isTruncated: false, sizeBytes: text.length }
+}
+
+function findRows(
+  rows: readonly RecordListRow[],
+  search: string,
+  isCondition: boolean,
+): { readonly rows: readonly RecordListRow[]; readonly error?: string } {
+  if (search === '') return { rows }
+  if (!isCondition) return { rows: searchRows(rows, search) }
+
+  const parsed = parseCondition(search)
+  return 'error' in parsed ? { ...parsed, rows: [] } : { rows: filterRows(rows, parsed.condition) }
+}
+
+function filterRows(
+  rows: readonly RecordListRow[],
+  condition: Condition,
+): readonly RecordListRow[] {
+  return rows.flatMap((row) => {
+    const match = matchCondition(condition, {
+      // The text of a truncated payload is not valid JSON, even if it has a schema.
+      part: (part) => (row[part]?.isTruncated === true ? { text: row[part].text } : row[part]),
+      header: (name) => row.headers.findLast((each) => each.name === name)?.value?.text ?? null,
+    })
+    return match === null || row.marker !== undefined ? [] : { ...row, match }
+  })
 }
 
 function searchRows(rows: readonly RecordListRow[], search: string): readonly RecordListRow[] {

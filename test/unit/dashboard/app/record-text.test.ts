@@ -7,9 +7,9 @@ import { restoreLineBreaks } from '../../../../dashboard/app/views/records/draft
 
 it('outlines JSON without changing numbers or dropping repeated names', () => {
   expect(membersOf(String.raw` {"a" : 12345678901234567890, "a":[1.0,{}], "\\":"\",}"}`)).toEqual([
-    { name: '"a"', text: '12345678901234567890' },
-    { name: '"a"', text: '[1.0,{}]' },
-    { name: String.raw`"\\"`, text: String.raw`"\",}"` },
+    { name: '"a"', text: '12345678901234567890', start: 8 },
+    { name: '"a"', text: '[1.0,{}]', start: 34 },
+    { name: String.raw`"\\"`, text: String.raw`"\",}"`, start: 49 },
   ])
   expect(membersOf('['.repeat(100_000) + ']'.repeat(100_000))).toHaveLength(1)
 })
