@@ -10,7 +10,7 @@ import { CORE } from '../../support/tiers/core-tests.ts'
 import { checkPage } from '../support/browser.ts'
 import { findPictureProblems } from '../support/picture.ts'
 import {
-  atBothSizes,
+  atLessonSizes,
   button,
   checkVisible,
   choose,
@@ -57,7 +57,7 @@ it('opens on a moving cluster, one sentence and one button', CORE, async () => {
   await button(page, 'Pause').click()
   const controls = page.locator(':is(button, a, input, select, summary):visible')
   expect(await controls.allInnerTexts()).toEqual(['', 'Lessons and more', 'Start the course'])
-  await atBothSizes(page, async (width) => {
+  await atLessonSizes(page, async (width) => {
     await checkVisible(page, 'welcome', ['.welcome p', '.primary', PICTURE])
     await checkPage(page, `playground-welcome-${width}`)
   })
@@ -100,6 +100,29 @@ it('shows later controls on request, and keeps the progress of a visit without s
   await button(page, 'Glossary').click()
   expect(await page.locator('dialog dt').last().innerText()).toBe('Topic')
   await checkPage(page, 'playground-glossary')
+})
+
+it('offers the exercise of a finished lesson, in the language that the student chooses', async () => {
+  const page = await openPlayground('#flow?lesson=groups', {
+    viewport: { width: 390, height: 664 },
+  })
+  await whenStatus(page, 'Waiting')
+  await setSpeed(page, 20)
+  await predict(page)
+  expect(await button(page, 'Exercise').count()).toBe(0)
+
+  await button(page, 'Continue').click()
+  await predict(page)
+  await atLessonSizes(page, () => checkVisible(page, 'finished', ['.guide-action button']))
+  await button(page, 'Exercise').click()
+
+  const dialog = page.getByRole('dialog', { name: 'Exercise: rebalance' })
+  await dialog.getByText('Lose no order when the group rebalances.').waitFor()
+  await dialog.getByRole('tab', { name: 'Python' }).click()
+  expect(await textOf(dialog.locator('pre'))).toBe(
+    'kafkette exercise init course --language python cd course kafkette exercise run rebalance',
+  )
+  await checkPage(page, 'playground-exercise')
 })
 
 // One page serves all lessons, which also shows that a run does not depend on the runs before it.
@@ -164,7 +187,7 @@ async function predict(page: Page, name = 'incident') {
     await whenShown(page, '.answer, form .callout')
     if ((await panel(page).locator('.answer').count()) > 0) return
 
-    await atBothSizes(page, async (width) => {
+    await atLessonSizes(page, async (width) => {
       await checkVisible(page, name, ['.lessons .callout', '.primary', PICTURE])
       expect.soft(await findPictureProblems(page), `${name} at ${width}`).toEqual([])
     })
@@ -184,7 +207,7 @@ async function checkScreen(page: Page, step: CourseStep, audited: Set<string>) {
   const name = step.join('-')
   const kind = `${lesson in SUBJECTS ? lesson : 'flow'}-${screen}`
 
-  await atBothSizes(page, async (width) => {
+  await atLessonSizes(page, async (width) => {
     const [coveredPx, problems] = await Promise.all([
       page.evaluate(COVERED_PX),
       findPictureProblems(page),

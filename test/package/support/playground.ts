@@ -11,6 +11,10 @@ import { UserProject } from './user-project.ts'
 
 const LAPTOP = { width: 1366, height: 768 }
 const PHONE = { width: 390, height: 844 }
+/** What the same phone's browser leaves to a page while it shows its bars. */
+const SHORT_PHONE = { width: 390, height: 664 }
+
+type SizeCheck = (width: number) => Promise<void>
 
 let written: Promise<string> | undefined
 
@@ -95,8 +99,17 @@ export async function expectSameRunInNode(page: Page) {
 }
 
 /** Runs the check at the size of a phone, and then of a laptop. */
-export async function atBothSizes(page: Page, check: (width: number) => Promise<void>) {
-  for (const size of [PHONE, LAPTOP]) {
+export function atBothSizes(page: Page, check: SizeCheck) {
+  return atSizes(page, [PHONE, LAPTOP], check)
+}
+
+/** A lesson must also fit a short phone. */
+export function atLessonSizes(page: Page, check: SizeCheck) {
+  return atSizes(page, [SHORT_PHONE, PHONE, LAPTOP], check)
+}
+
+async function atSizes(page: Page, sizes: readonly (typeof PHONE)[], check: SizeCheck) {
+  for (const size of sizes) {
     await page.setViewportSize(size)
     await nextFrames(page)
     await check(size.width)
@@ -108,14 +121,17 @@ export async function atBothSizes(page: Page, check: (width: number) => Promise<
  * it also saves a screenshot there.
  */
 export async function checkVisible(page: Page, name: string, selectors: readonly string[]) {
-  const { width } = page.viewportSize()!
+  const { width, height } = page.viewportSize()!
   const directory = process.env['SCREENSHOTS']
   if (directory !== undefined) {
-    await page.screenshot({ path: join(directory, `${name}-${width}.png`), animations: 'disabled' })
+    await page.screenshot({
+      path: join(directory, `${name}-${width}x${height}.png`),
+      animations: 'disabled',
+    })
   }
 
   const hidden = await page.evaluate(`(${FIND_HIDDEN})(${JSON.stringify(selectors)})`)
-  expect.soft(hidden, `not visible in ${name} at a width of ${width}`).toEqual([])
+  expect.soft(hidden, `not visible in ${name} at ${width} by ${height}`).toEqual([])
 }
 
 /** Lets the page lay out its picture and paint it. */

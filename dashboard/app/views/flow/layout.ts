@@ -19,6 +19,8 @@ import { partitionsIn, topicsOf, type PictureSubject } from './subject.ts'
 /** A narrower picture has no room for clients beside the brokers. */
 const MIN_WIDTH_ACROSS = 52
 const MAX_SCALE = 1.45
+/** A narrow picture that is too high takes the first of these at which it needs no scrolling. */
+const REDUCED_SCALES = [0.95, 0.9, 0.85, 0.8]
 
 export interface Layout extends Arrangement {
   /** The zoom factor of the whole picture. All other lengths are unscaled. */
@@ -57,12 +59,12 @@ export function layOut(frame: Frame, options: LayoutOptions): Layout {
   const common = { page, showsFollowers, taught }
 
   if (subject.kind === 'quorum') {
-    const scale = scaleOf(size, { width: 44, height: 28 })
-    const ring = arrangeQuorum(frame.nodes, shrink(size, scale), hasControls)
+    const ring = fit(size, { width: 44, height: 28 }, (room) =>
+      arrangeQuorum(frame.nodes, room, hasControls),
+    )
     return {
       ...ring,
       ...common,
-      scale,
       omitted: describeOmitted(ring.nodes.length, frame.nodes.length, 'node'),
     }
   }
@@ -100,12 +102,9 @@ export function layOut(frame: Frame, options: LayoutOptions): Layout {
   }
 
   const isDown = size.width < MIN_WIDTH_ACROSS || (brokers.length === 1 && rows.length <= 2)
-  const scale = scaleOf(size, {
-    width: isDown ? 40 : 60,
-    height: 24 + (isDown ? 6 : 2) * rows.length,
-  })
-  const arranged = (isDown ? arrangeDown : arrangeAcross)(cast, shrink(size, scale))
-  return { ...arranged, ...common, scale, omitted: listOmitted(cast, arranged) }
+  const needed = { width: isDown ? 40 : 60, height: 24 + (isDown ? 6 : 2) * rows.length }
+  const arranged = fit(size, needed, (room) => (isDown ? arrangeDown : arrangeAcross)(cast, room))
+  return { ...arranged, ...common, omitted: listOmitted(cast, arranged) }
 }
 
 /** A page has at least the partitions of the lessons and the sandbox, even if it must scroll. */
@@ -139,6 +138,22 @@ function brokersOf(
 function indexByTopic(groups: readonly GroupState[], frame: Frame): Cast['groupsOf'] {
   const topics = new Map(groups.map((group) => [group, topicsOf(group, frame)]))
   return (topic) => groups.filter((group) => topics.get(group)?.has(topic))
+}
+
+/** Enlarges a picture that has more room than `needed`, and reduces one that would have to scroll. */
+function fit(
+  size: Size,
+  needed: Size,
+  arrange: (room: Size) => Arrangement,
+): Arrangement & Pick<Layout, 'scale'> {
+  const preferred = scaleOf(size, needed)
+  const scales = size.width < MIN_WIDTH_ACROSS ? [preferred, ...REDUCED_SCALES] : []
+
+  for (const scale of scales) {
+    const arranged = arrange(shrink(size, scale))
+    if (arranged.size.height * scale < size.height + 0.01) return { ...arranged, scale }
+  }
+  return { ...arrange(shrink(size, preferred)), scale: preferred }
 }
 
 function scaleOf(size: Size, needed: Size): number {

@@ -60,7 +60,7 @@ function pathLinks(layout: Layout, cuts: readonly CutState[]): readonly PictureL
 
 function clientLinks(layout: Layout, cuts: readonly CutState[]): readonly PictureLink[] {
   return clientsOf(layout).flatMap((client) => {
-    const { key, client: from, process, topics, partitions } = client.participant
+    const { key, client: from, process, topics, partitions, outputs = [] } = client.participant
     const kind = layout.producers.includes(client) ? 'produce' : 'consume'
 
     return layout.nodes.flatMap((box) => {
@@ -70,13 +70,15 @@ function clientLinks(layout: Layout, cuts: readonly CutState[]): readonly Pictur
         .filter(
           ({ partition: { id, topic, leader } }) =>
             leader === to &&
-            (partitions.includes(id) || (process === 'running' && topics.includes(topic))),
+            (partitions.includes(id) ||
+              (process === 'running' && [...topics, ...outputs].includes(topic))),
         )
         .map((row) => ({ box, row }))
       if (ports.length === 0 && link.isCut && box.node.isBroker) ports.push({ box })
 
       return ports.map((port) => ({
         ...link,
+        kind: outputs.includes(port.row?.partition.topic ?? '') ? 'produce' : kind,
         key: `${key} ${port.row?.partition.id ?? to}`,
         path: pathFromClient(client, port, layout),
       }))

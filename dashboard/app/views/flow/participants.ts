@@ -13,7 +13,10 @@ import { topicsOf, type PictureSubject } from './subject.ts'
 /** A worker names the producer of a source task with this and the task's ID. */
 const TASK_PRODUCER = 'connector-producer-'
 
-/** A client in one role. A client that consumes and produces appears once in each role. */
+/**
+ * A client in one role. A client ID that consumes and produces appears once in each role, because it
+ * may belong to several programs. A lesson's application is one program, and appears as a consumer.
+ */
 export interface Participant {
   readonly key: string
   /** The endpoint of its messages; null for a worker whose traffic has no single client. */
@@ -29,6 +32,8 @@ export interface Participant {
   /** The client produces to or consumes from all partitions of `topics`, and `partitions`. */
   readonly topics: readonly string[]
   readonly partitions: readonly string[]
+  /** The topics that a consumer produces to, if it has no box as a producer. */
+  readonly outputs?: readonly string[]
 }
 
 /** A group's members, or the consumers without a group. */
@@ -78,7 +83,29 @@ export function participantsOf(
     ({ id, produces, waiting }) => !isWorker(id) && takesPart(produces, waiting),
   )
 
-  const producers = writers.map((each) => toProducer(each, taught))
+  const teams: readonly Team[] = [
+    ...groups.map((group) => ({
+      group: isTaught(taught, 'group') ? group : null,
+      members: (group.assignments ?? [])
+        .map((member) => toMember(member, group, frame, topics.size === 1))
+        .map((member) => (isTaught(taught, 'group') ? member : { ...member, notes: [] }))
+        .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    })),
+    ...(readers.length > 0
+      ? [{ group: null, members: readers.map((each) => toReader(each, grouped)) }]
+      : []),
+  ].filter((team) => team.group !== null || team.members.length > 0)
+
+  // Only for a lesson's own clients do we know the waiting and the received records.
+  const consumers = new Set(teams.flatMap((team) => team.members.map(({ client }) => client)))
+  const outputs = new Map<string | null, readonly string[]>(
+    writers
+      .filter(({ id, waiting, received }) => waiting && received && consumers.has(id))
+      .map(({ id, produces }) => [id, produces]),
+  )
+  const producers = writers
+    .filter(({ id }) => !outputs.has(id))
+    .map((each) => toProducer(each, taught))
 
   return {
     groups,
@@ -87,18 +114,10 @@ export function participantsOf(
       ...relatedWorkers(workers, writers).map((worker) => toWorker(worker, frame)),
       ...producers.filter(({ name }) => name.startsWith(TASK_PRODUCER)),
     ],
-    teams: [
-      ...groups.map((group) => ({
-        group: isTaught(taught, 'group') ? group : null,
-        members: (group.assignments ?? [])
-          .map((member) => toMember(member, group, frame, topics.size === 1))
-          .map((member) => (isTaught(taught, 'group') ? member : { ...member, notes: [] }))
-          .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
-      })),
-      ...(readers.length > 0
-        ? [{ group: null, members: readers.map((each) => toReader(each, grouped)) }]
-        : []),
-    ].filter((team) => team.group !== null || team.members.length > 0),
+    teams: teams.map((team) => ({
+      ...team,
+      members: team.members.map((each) => ({ ...each, outputs: outputs.get(each.client) })),
+    })),
   }
 }
 

@@ -532,3 +532,34 @@ describe('a route', () => {
     expect(links.filter(({ isCut }) => isCut).map(({ key }) => key)).toEqual(['p:shop orders-1'])
   })
 })
+
+describe('a lesson', () => {
+  it('is reduced until it fits a short phone, and scrolls only if that would be too small', () => {
+    const { height } = draw(classroom(), null, { size: { ...PHONE, height: 5 } }).size
+    const size = { ...PHONE, height: 20 }
+    const layout = draw(classroom(), null, { size })
+
+    expect(height).toBeGreaterThan(size.height)
+    expect(layout.scale).toBeLessThan(1)
+    expect(layout.size.height * layout.scale).toBeCloseTo(size.height)
+    expect(draw(classroom(), null, { size: { ...PHONE, height: 10 } }).scale).toBe(1)
+    expectNoOverlap(layout)
+  })
+
+  it('draws an application that consumes and produces once, with a link for each role', () => {
+    const none = { records: [], count: 0 }
+    const roles = { consumes: ['payments'], produces: ['receipts'], waiting: none, received: none }
+    const layout = draw(
+      frameOf({
+        nodes: [node(1)],
+        partitions: [partition('payments-0', [log(1)]), partition('receipts-0', [log(1)])],
+        clients: [client('app', roles)],
+        groups: [group('billing', [['app', ['payments-0']]])],
+      }),
+    )
+
+    expect(layout.producers).toEqual([])
+    expect(members(layout).map(({ participant }) => participant.name)).toEqual(['app'])
+    expect(linksOf(layout, []).map(({ kind }) => kind)).toEqual(['consume', 'produce'])
+  })
+})

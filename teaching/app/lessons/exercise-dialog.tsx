@@ -1,0 +1,36 @@
+import type { JSX } from 'preact'
+import type { CourseExercise } from '../../model/exercises.ts'
+import { CODE_LANGUAGES, type RoundCode } from '../../model/round-code.ts'
+import { Dialog } from '../../../dashboard/app/index.ts'
+import { ClientCode } from './client-code.tsx'
+
+interface ExerciseDialogProps {
+  readonly exercise: CourseExercise
+  readonly onClose: () => void
+}
+
+export function ExerciseDialog({ exercise, onClose }: ExerciseDialogProps): JSX.Element {
+  const { name, task } = exercise
+
+  return (
+    <Dialog title={`Exercise: ${name}`} onClose={onClose}>
+      <p>
+        <strong>{task}</strong> You fix one mistake in a short program, and a real cluster tests it.
+      </p>
+      <ClientCode code={commandsOf(name)} />
+      <p class="muted">
+        Run these commands in a terminal. If you already have the <code>course</code> folder, run
+        only the last one there.
+      </p>
+    </Dialog>
+  )
+}
+
+function commandsOf(name: string): RoundCode {
+  return Object.fromEntries(
+    CODE_LANGUAGES.map((language) => [
+      language,
+      `kafkette exercise init course --language ${language}\ncd course\nkafkette exercise run ${name}`,
+    ]),
+  )
+}
