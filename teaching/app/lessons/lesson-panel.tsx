@@ -1,6 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { exerciseOf } from '../../model/exercises.ts'
 import type { LessonProgress } from '../../model/lesson-state.ts'
 import { findUntaughtTerms, newTerms, stepOf, taughtTerms } from '../../model/taught.ts'
 import {
@@ -13,7 +12,7 @@ import {
   useDashboard,
 } from '../../../dashboard/app/index.ts'
 import { ClientCode } from './client-code.tsx'
-import { ExerciseDialog } from './exercise-dialog.tsx'
+import { ExerciseButton } from './exercise-button.tsx'
 import { LessonButton } from './lesson-button.tsx'
 import { TermList } from './term-list.tsx'
 import { Question, Result } from './lesson-round.tsx'
@@ -61,8 +60,6 @@ interface LessonMenuProps {
   readonly progress: LessonProgress
   readonly onRestart: () => unknown
   readonly onSettings: () => void
-  /** Omitted if the lesson has no exercise. */
-  readonly onExercise?: () => void
 }
 
 /** Shows the first screen while `progress` is null. Must be inside a `Shell`. */
@@ -81,7 +78,6 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
   const run = useAction()
   const { taught } = useDashboard()
   const [showsSettings, setShowsSettings] = useState(false)
-  const [showsExercise, setShowsExercise] = useState(false)
   const heading = useRef<HTMLHeadingElement>(null)
   const keepsView = useRef(props.keepsView)
 
@@ -98,8 +94,6 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
   const changes = changedSettings(settings)
   const restart = (chosen = changes): Promise<void> => run(() => commands.start(name, chosen))
   const openSettings = (): void => setShowsSettings(true)
-  const exercise = exerciseOf(name)
-  const openExercise = (): void => setShowsExercise(true)
   const isFinished = phase === 'observed' && round?.number === round?.count
   const isVariable = settings.some(({ choices }) => choices.length > 0)
 
@@ -110,12 +104,7 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
           <span class="lesson-number">{lesson?.number}</span> {lesson?.title}
         </h2>
         <span class="muted">{round !== null && `${round.number} of ${round.count}`}</span>
-        <LessonMenu
-          progress={progress}
-          onRestart={() => restart()}
-          onSettings={openSettings}
-          onExercise={exercise && openExercise}
-        />
+        <LessonMenu progress={progress} onRestart={() => restart()} onSettings={openSettings} />
       </div>
       <Problem error={error} />
       {Object.entries(changes).map(([id, value]) => (
@@ -127,9 +116,7 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
       {(phase === 'observed' || phase === 'failed') && (
         <div class="guide-action">
           <NextButton {...props} />
-          {isFinished && exercise !== undefined && (
-            <LessonButton onPress={openExercise}>Exercise</LessonButton>
-          )}
+          {isFinished && <ExerciseButton lesson={name} />}
         </div>
       )}
       {phase === 'observed' && (
@@ -142,9 +129,6 @@ function RunningLesson(props: LessonPanelProps): JSX.Element {
       )}
       {lesson?.isRecorded && <RecordingLabel lesson={name} />}
       <ClientCode code={round?.code} />
-      {showsExercise && exercise !== undefined && (
-        <ExerciseDialog exercise={exercise} onClose={() => setShowsExercise(false)} />
-      )}
       {showsSettings && (
         <SettingsDialog
           key={name}
@@ -246,7 +230,7 @@ function openView({ round, phase }: LessonProgress): void {
   if (location.hash !== hash) location.replace(hash)
 }
 
-function LessonMenu({ progress, onRestart, onSettings, onExercise }: LessonMenuProps): JSX.Element {
+function LessonMenu({ progress, onRestart, onSettings }: LessonMenuProps): JSX.Element {
   const [showsGlossary, setShowsGlossary] = useState(false)
 
   return (
@@ -254,7 +238,6 @@ function LessonMenu({ progress, onRestart, onSettings, onExercise }: LessonMenuP
       <Menu label="Lesson options" icon="down" isIconOnly>
         {progress.settings.length > 0 && <button onClick={onSettings}>Settings</button>}
         <button onClick={() => setShowsGlossary(true)}>Glossary</button>
-        {onExercise !== undefined && <button onClick={onExercise}>Exercise</button>}
         <button onClick={onRestart}>Restart the lesson</button>
       </Menu>
       {showsGlossary && (

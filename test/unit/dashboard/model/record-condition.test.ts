@@ -107,13 +107,13 @@ describe('a malformed condition', () => {
     expect(parseCondition(text)).toEqual({ error: expect.stringContaining(message) })
   })
 
-  it('never throws, and neither does any record', () => {
+  it('never throws, and neither does any record', async () => {
     const token = fc.constantFrom(
       ...'a|0|key|value|headers|.|"|\\| |=|>|and|contains|null'.split('|'),
     )
     const value = fc.oneof(fc.json(), fc.string())
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(token), value, (tokens, text) => {
         for (const condition of [tokens.join(''), `a.0 > 1 or value = ${tokens.join('')}`]) {
           if ('error' in parseCondition(condition)) continue

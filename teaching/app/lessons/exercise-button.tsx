@@ -1,15 +1,30 @@
 import type { JSX } from 'preact'
-import type { CourseExercise } from '../../model/exercises.ts'
+import { useState } from 'preact/hooks'
+import { exerciseOf, type CourseExercise } from '../../model/exercises.ts'
 import { CODE_LANGUAGES, type RoundCode } from '../../model/round-code.ts'
 import { Dialog } from '../../../dashboard/app/index.ts'
 import { ClientCode } from './client-code.tsx'
+import { LessonButton } from './lesson-button.tsx'
 
 interface ExerciseDialogProps {
   readonly exercise: CourseExercise
   readonly onClose: () => void
 }
 
-export function ExerciseDialog({ exercise, onClose }: ExerciseDialogProps): JSX.Element {
+export function ExerciseButton({ lesson }: { readonly lesson: string }): JSX.Element | null {
+  const [isOpen, setIsOpen] = useState(false)
+  const exercise = exerciseOf(lesson)
+  if (exercise === undefined) return null
+
+  return (
+    <>
+      <LessonButton onPress={() => setIsOpen(true)}>Exercise</LessonButton>
+      {isOpen && <ExerciseDialog exercise={exercise} onClose={() => setIsOpen(false)} />}
+    </>
+  )
+}
+
+function ExerciseDialog({ exercise, onClose }: ExerciseDialogProps): JSX.Element {
   const { name, task } = exercise
 
   return (
