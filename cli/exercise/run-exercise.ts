@@ -34,11 +34,11 @@ export function init(directory: string, { language, from }: InitFlags): void {
   const steps = [
     `cd ${quoteWord(directory)}`,
     ...LANGUAGES[language].install,
-    'kafkette exercise watch',
+    `${process.env['npm_command'] === 'exec' ? 'npx ' : ''}kafkette exercise watch`,
   ]
 
   process.stdout.write(
-    `Wrote ${exercises.length} exercise${exercises.length === 1 ? '' : 's'}, each a program with one mistake. To begin:\n\n` +
+    `Wrote ${exercises.length} exercise${exercises.length === 1 ? '' : 's'} with a mistake to fix. To begin:\n\n` +
       steps.map((step) => `  ${step}\n`).join(''),
   )
 }

@@ -42,6 +42,9 @@ exercises:
     faults:
       # A solution with transactions sends no OffsetCommit, so that request cannot be the trigger.
       - { fault: kill, target: app, before: Produce, topic: payments }
+      # A commit on a timer is early only during a slow write. The default interval is 5 s.
+      - { fault: delay, before: Produce, topic: payments, for: 5500ms }
+      - { fault: kill-if-ahead, optional: true }
     hints:
       - After a restart, a consumer continues at its committed offset.
       - A commit says that an order is finished. Is that true at the line where your program commits?
@@ -70,13 +73,14 @@ exercises:
     hints:
       - The broker acknowledged the lost record. How many replicas had it at that time?
       - When a leader crashes, a follower takes over with only the records that it has fetched.
-      - Set acks to "all", which kafkajs writes as -1, so that the leader waits for the in-sync replicas.
+      - Set acks to "all", or -1, so that the leader waits for the in-sync replicas.
 
   - name: retry-duplicates
     lesson: idempotence
-    task: Copy each order to "payments" exactly once, even if a broker's response is lost.
+    task: Copy each order to "payments" exactly once, even if a connection breaks.
     expect: { output: payments, guarantee: exactly-once, values: input }
     faults:
+      - { fault: lost-request, before: Produce }
       - { fault: lost-response, after: Produce }
     hints:
       - Without a response, the producer cannot know whether the broker has the record, so it sends it again.

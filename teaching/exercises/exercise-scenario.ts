@@ -93,8 +93,8 @@ function onePartitionPerKey(input: string, output: string): CustomExpectation {
       const other = others.find(({ partition }) => partition !== first?.partition)
       if (typeof key !== 'string' || first === undefined || other === undefined) continue
       throw new Error(
-        `Records "${first.id}" and "${other.id}" both had the key "${key}", but went to partitions ` +
-          `${first.partition} and ${other.partition} of "${output}", so a reader can get them in either order`,
+        `Records "${first.id}" and "${other.id}" both had the key "${key}" in "${input}", but went to ` +
+          `partitions ${first.partition} and ${other.partition} of "${output}", so a reader can get them in either order`,
       )
     }
   }

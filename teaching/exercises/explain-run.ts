@@ -3,6 +3,9 @@ import type { Cause, RunReport, Violation } from '../../scenarios/chaos/index.ts
 import { OBSERVATIONS } from '../../scenarios/chaos/internal.ts'
 import { DEFAULT_INPUT, type Grading } from './exercise-scenario.ts'
 
+const NEVER_COMMITTED =
+  'The program never committed an offset, so every restart would repeat all records'
+
 /** Returns up to three sentences. `install` has the commands that install the client library. */
 export function explainRun(run: RunReport, grading: Grading, install: readonly string[]): string[] {
   const { violation } = run
@@ -14,11 +17,11 @@ export function explainRun(run: RunReport, grading: Grading, install: readonly s
 function explainViolation(violation: Violation, run: RunReport): string[] {
   const { kind, summary } = violation
   if (kind === 'check') return run.checks.flatMap(({ passed, detail }) => (passed ? [] : detail))
+  if (kind === 'stalled' && hasOnlyWritten(run)) return [NEVER_COMMITTED]
   if (kind === 'crashed' || kind === 'stalled') return [firstLine(summary), ...explainStall(run)]
 
-  const faults = run.faults.flatMap(({ firedMs, description }) =>
-    firedMs === null ? [] : description,
-  )
+  const suspects = run.faults.filter(({ number }) => violation.suspects.includes(number))
+  const faults = suspects.map(({ description }) => description)
   const label = faults.length === 1 ? 'Fault' : 'Faults'
   return [
     firstLine(summary),
@@ -38,7 +41,12 @@ function explainCause(violation: Violation): string[] {
 
   const texts = timeline.map(({ text }) => text)
   const last = record === null ? -1 : texts.findLastIndex((text) => text.includes(record.id))
-  return last < 0 ? [] : [texts.slice(last, last + 2).join('. ')]
+  return last < 0 ? [] : [texts.slice(Math.max(0, last - 1), last + 2).join('. ')]
+}
+
+/** Progress is measured by commits, so such a program seems to have stalled. */
+function hasOnlyWritten({ observed }: RunReport): boolean {
+  return observed?.hasCommitted === false && observed.writes.length > 0
 }
 
 function explainStall({ stall }: RunReport): string[] {
@@ -61,8 +69,7 @@ function explainUntested(run: RunReport, grading: Grading, install: readonly str
     return [`The program never read the topic "${input}"`, ...(install.length > 0 ? [advice] : [])]
   }
   if (!writes.includes(expect.output)) return [`The program wrote nothing to "${expect.output}"`]
-  if (!hasCommitted)
-    return ['The program never committed an offset, so every restart would repeat all records']
+  if (!hasCommitted) return [NEVER_COMMITTED]
   return [`The run could not show that the program is right: ${firstLine(run.error ?? '')}`]
 }
 

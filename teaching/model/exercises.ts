@@ -40,7 +40,7 @@ export const COURSE_EXERCISES: readonly CourseExercise[] = [
   },
   {
     name: 'retry-duplicates',
-    task: "Write each order only once when a broker's response is lost.",
+    task: 'Write each order exactly once when a connection breaks.',
     lessons: ['idempotence'],
   },
   {

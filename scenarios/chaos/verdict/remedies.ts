@@ -7,7 +7,7 @@ export const OBSERVATIONS = {
     'The record was delivered again before its output had been stored, and was then skipped, as if it were a duplicate.',
   'unawaited-send': 'The offset was committed although the output had not been acknowledged.',
   'weak-acks':
-    'The producer did not wait for replication, so the record existed only on a leader that failed.',
+    'The producer did not wait for replication, so the record was lost with its leader or its connection.',
   'offset-reset': 'The consumer started after the record.',
   'non-idempotent-retry': 'The producer retried a request that the broker had already appended.',
   'application-retry':

@@ -34,8 +34,8 @@ function ExerciseDialog({ exercise, onClose }: ExerciseDialogProps): JSX.Element
       </p>
       <ClientCode code={commandsOf(name)} />
       <p class="muted">
-        Run these commands in a terminal. If you already have the <code>course</code> folder, run
-        only the last one there.
+        Run these commands in a terminal, and install the client library as the first one says. If
+        you already have the <code>course</code> folder, run only the last one there.
       </p>
     </Dialog>
   )

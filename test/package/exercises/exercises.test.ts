@@ -15,7 +15,7 @@ const IN_EVERY_RUN = 'retry-duplicates'
 /** What each starter's report must show, so that it fails for its own mistake. */
 const FAILURES: Record<string, { kind: string; evidence: RegExp }> = {
   'ignored-send': { kind: 'lost', evidence: /UNKNOWN_SERVER_ERROR/ },
-  'order-by-key': { kind: 'check', evidence: /both had the key .* but went to partitions/ },
+  'order-by-key': { kind: 'check', evidence: /both had the key .* in "orders", but went to/ },
   rebalance: { kind: 'lost', evidence: /Force a rebalance/ },
   'early-commit': { kind: 'lost', evidence: /Kill the application before the next Produce/ },
   'poison-record': { kind: 'crashed', evidence: /never gets past the record/ },

@@ -115,6 +115,27 @@ describe('a program does not pass if it', () => {
         ),
       'never gets past the record',
     ],
+    [
+      'sleeps instead of waiting for its send',
+      'early-commit',
+      () =>
+        change(
+          'early-commit',
+          SEND,
+          `${SEND.replace('await ', '')}\nawait new Promise((resolve) => setTimeout(resolve, 100))`,
+        ),
+      'was lost',
+    ],
+    [
+      'ignores errors instead of retrying',
+      'retry-duplicates',
+      () =>
+        change('acks', /await producer\.send\(.*/, '$&.catch(() => {})').replace(
+          'kafka.producer({',
+          'kafka.producer({ retry: { retries: 0 },',
+        ),
+      'was lost',
+    ],
     ['does not compile', 'acks', () => 'const = 1', 'SyntaxError'],
   ])('%s', async (_, name, source, reason) => {
     const project = await createCourse()

@@ -1,4 +1,4 @@
-// Copies each order to the topic "payments". Each must arrive exactly once, even if a response is lost.
+// Copies each order to the topic "payments". Each must arrive exactly once, even if a connection breaks.
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 
 const kafka = new Kafka({

@@ -1,5 +1,5 @@
 # Copies each order to the topic "payments".
-# Each must arrive exactly once, even if a response is lost.
+# Each must arrive exactly once, even if a connection breaks.
 import os
 
 from confluent_kafka import Consumer, KafkaException, Producer
