@@ -20,8 +20,9 @@ function explainViolation(violation: Violation, run: RunReport): string[] {
   if (kind === 'stalled' && hasOnlyWritten(run)) return [NEVER_COMMITTED]
   if (kind === 'crashed' || kind === 'stalled') return [firstLine(summary), ...explainStall(run)]
 
-  const suspects = run.faults.filter(({ number }) => violation.suspects.includes(number))
-  const faults = suspects.map(({ description }) => description)
+  const fired = run.faults.filter(({ firedMs }) => firedMs !== null)
+  const suspects = fired.filter(({ number }) => violation.suspects.includes(number))
+  const faults = (suspects.length > 0 ? suspects : fired).map(({ description }) => description)
   const label = faults.length === 1 ? 'Fault' : 'Faults'
   return [
     firstLine(summary),
