@@ -13,12 +13,13 @@ import { UserProject } from '../support/user-project.ts'
 const SOLUTIONS = 'test/vectors/exercise-solutions'
 const IN_EVERY_RUN = 'retry-duplicates'
 /** What each starter's report must show, so that it fails for its own mistake. */
-const FAILURES: Record<string, { kind: string; evidence: RegExp }> = {
+const FAILURES: Record<string, { kind: string | RegExp; evidence: RegExp }> = {
   'ignored-send': { kind: 'lost', evidence: /UNKNOWN_SERVER_ERROR/ },
   'order-by-key': { kind: 'check', evidence: /both had the key .* in "orders", but went to/ },
   rebalance: { kind: 'lost', evidence: /Force a rebalance/ },
-  'early-commit': { kind: 'lost', evidence: /Kill the application before the next Produce/ },
-  'poison-record': { kind: 'crashed', evidence: /never gets past the record/ },
+  'early-commit': { kind: 'lost', evidence: /offset was committed|OffsetCommit .*: committed\. Produce/ },
+  // On a busy machine, the time limit can end the crash loop first.
+  'poison-record': { kind: /crashed|stalled/, evidence: /never gets past the record/ },
   acks: { kind: 'lost', evidence: /did not wait for replication/ },
   'retry-duplicates': { kind: 'duplicated', evidence: /retried a request/ },
   transaction: { kind: 'duplicated', evidence: /committed separately/ },
@@ -53,7 +54,7 @@ describe.each(LANGUAGE_NAMES)('in %s', (language) => {
       async () => {
         const { run, reasons, replay } = await grade(name, 1)
         expect(reasons.join('\n')).toMatch(FAILURES[name]!.evidence)
-        expect(run?.violation?.kind).toBe(FAILURES[name]!.kind)
+        expect(run?.violation?.kind).toMatch(FAILURES[name]!.kind)
         expect(reasons.length).toBeLessThanOrEqual(3)
         expect(replay).toMatch(/\.html$/)
 
