@@ -247,6 +247,7 @@ it('every command has a test', () => {
     'stop',
     'demo',
     'docs',
+    'exercise',
     'lag-monitor',
     'chaos',
     'init',

@@ -110,6 +110,7 @@ it('every example has a test', CORE, () => {
     'chaos-connectors',
     'postgres-cdc',
     'lesson',
+    'exercises',
     'simulation',
     'order-service',
   ]
