@@ -17,7 +17,10 @@ const FAILURES: Record<string, { kind: string | RegExp; evidence: RegExp }> = {
   'ignored-send': { kind: 'lost', evidence: /UNKNOWN_SERVER_ERROR/ },
   'order-by-key': { kind: 'check', evidence: /both had the key .* in "orders", but went to/ },
   rebalance: { kind: 'lost', evidence: /Force a rebalance/ },
-  'early-commit': { kind: 'lost', evidence: /offset was committed|OffsetCommit .*: committed\. Produce/ },
+  'early-commit': {
+    kind: 'lost',
+    evidence: /offset was committed|OffsetCommit .*: committed\. Produce/,
+  },
   // On a busy machine, the time limit can end the crash loop first.
   'poison-record': { kind: /crashed|stalled/, evidence: /never gets past the record/ },
   acks: { kind: 'lost', evidence: /did not wait for replication/ },

@@ -14,7 +14,7 @@ import { listFiles } from '../../support/repository-files.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const INPUT_FLAGS =
-  `acls add-scram-file baseline command-config compose config connector env-file file
+  `acls add-scram-file baseline command-config compose config connector env-file file from
   ignore-field java-plugin-path kafka-home key-schema plugin-path policy project-directory record
   records set-file suite token-file user-file value-schema workdir worker-config`.split(/\s+/)
 /** A trace is always a new file, and a data directory is read as well as written. */
