@@ -36,6 +36,7 @@ export {
   formatNext,
 } from './report-text.ts'
 export type { NextCommand, ViolationGroup } from './report.ts'
+export { createViewer } from './run-scenario.ts'
 export { DATABASE } from './scenario-fields.ts'
 export { checkReleaseSupports } from './scenario-release.ts'
 export type { Scenario } from './scenario.ts'

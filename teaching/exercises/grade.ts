@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, unlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { runScenario, type RunReport } from '../../scenarios/chaos/index.ts'
+import { createViewer } from '../../scenarios/chaos/internal.ts'
 import { present } from '../../src/base/assert.ts'
 import { scenarioOf } from './exercise-scenario.ts'
 import { explainRun } from './explain-run.ts'
@@ -68,7 +69,8 @@ async function buildAndRun(
     command: program.command,
     cwd: directory,
   })
-  const options = { shrink: 0, endsAtViolation: true, html, signal, onOutput }
+  const viewer = await createViewer(html)
+  const options = { shrink: 0, endsAtViolation: true, viewer, signal, onOutput }
   const { runs } = await runScenario(scenario, options)
   const run = present(runs[0], 'the run')
 
@@ -76,7 +78,14 @@ async function buildAndRun(
     unlinkSync(html)
     return { reasons: [], output: null, replay: null, run }
   }
+
+  // The replay's own details name the fix, which only the last hint may do.
+  const reasons = explainRun(run, exercise, install)
+  viewer.conclude({ details: reasons.slice(1) })
+  viewer.keep()
+  await viewer.publish()
+
   const hasCrashed = run.violation === null || run.violation.kind === 'crashed'
   const shown = hasCrashed ? (run.stall?.lastCrash?.output ?? output).trim() : ''
-  return { reasons: explainRun(run, exercise, install), output: shown || null, replay: html, run }
+  return { reasons, output: shown || null, replay: html, run }
 }

@@ -7,6 +7,7 @@ import type { Grade } from '../../../teaching/exercises/grade.ts'
 import { LANGUAGE_NAMES, LANGUAGES } from '../../../teaching/exercises/languages.ts'
 import { readExercises } from '../../../teaching/exercises/manifest.ts'
 import { ROOT } from '../../../tools/build/manifest.ts'
+import { readReplay } from '../../support/replay-file.ts'
 import { coreIf } from '../../support/tiers/core-tests.ts'
 import { UserProject } from '../support/user-project.ts'
 
@@ -59,7 +60,8 @@ describe.each(LANGUAGE_NAMES)('in %s', (language) => {
         expect(reasons.join('\n')).toMatch(FAILURES[name]!.evidence)
         expect(run?.violation?.kind).toMatch(FAILURES[name]!.kind)
         expect(reasons.length).toBeLessThanOrEqual(3)
-        expect(replay).toMatch(/\.html$/)
+        const { outcome } = readReplay(replay!)
+        expect(outcome).toMatchObject({ verdict: 'fail', details: reasons.slice(1) })
 
         const file = fileOf(name)
         project.copy(join(SOLUTIONS, language, file.replace(/.*\//, '')), join('course', file))
