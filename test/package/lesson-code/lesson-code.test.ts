@@ -9,9 +9,11 @@ import { ProgramHost, type RunningProgram } from './program-host.ts'
 
 const WAIT = { timeout: 120_000, interval: 200 }
 const PROBE = 'probe'
-/** No broker is fenced and no record expires, however slowly a program runs. */
+/** No broker is fenced, and no record or lock expires, however slowly a program runs. */
 const PROPERTIES = {
   'broker.session.timeout.ms': '60000',
+  'group.share.max.record.lock.duration.ms': '600000',
+  'group.share.record.lock.duration.ms': '600000',
   'log.initial.task.delay.ms': '600000',
   'log.retention.check.interval.ms': '600000',
 }
@@ -104,6 +106,8 @@ function startClusterFor(program: string) {
     registry: program.includes('--registry'),
     ...(program.includes('--connect 2') && { connect: { workers: 2 } }),
     properties: PROPERTIES,
+    // Twenty clusters share this process.
+    startTimeoutMs: WAIT.timeout,
     leaks: 'ignore',
   })
 }
