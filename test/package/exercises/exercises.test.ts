@@ -60,6 +60,7 @@ describe.each(LANGUAGE_NAMES)('in %s', (language) => {
         expect(reasons.join('\n')).toMatch(FAILURES[name]!.evidence)
         expect(run?.violation?.kind).toMatch(FAILURES[name]!.kind)
         expect(reasons.length).toBeLessThanOrEqual(3)
+        expect(replay).toMatch(/\.html$/)
         const { outcome } = readReplay(replay!)
         expect(outcome).toMatchObject({ verdict: 'fail', details: reasons.slice(1) })
 
