@@ -31,7 +31,7 @@ export async function warmUp(
 }
 
 /** Compares the last rounds with those before them, so that a slow rise shows despite noise. */
-function hasStoppedRising(rates: readonly number[]): boolean {
+export function hasStoppedRising(rates: readonly number[]): boolean {
   const count = Math.min(MAX_WINDOW_ROUNDS, Math.floor(rates.length / 3))
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
   return (
