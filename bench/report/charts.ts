@@ -2,7 +2,7 @@ import { describeValue, formatValue, SWEEPS, type Sweep } from '../cluster/load-
 import { KEY_METRICS, METRICS, metricTitle, type MetricName } from './metrics.ts'
 import { sweepGroups, type CaseResult, type Report } from './report.ts'
 import { scatterChart } from './scatter-chart.ts'
-import { barChart, curveChart, SERIES_COLOURS, type ChartData } from './svg-charts.ts'
+import { barChart, curveChart, ratioChart, SERIES_COLOURS, type ChartData } from './svg-charts.ts'
 
 const PERCENTILES = { p50: 'P50', p90: 'P90', p99: 'P99', 'p99.9': 'P999', max: 'Max' } as const
 const DISTRIBUTIONS = { latency: 'latency', endToEnd: 'end-to-end latency' } as const
@@ -74,12 +74,11 @@ function bars(cases: readonly CaseResult[]): readonly Chart[] {
     if (compared.length < 2) return charts
     const [ours, theirs] = compared[0]!.sides.map(({ name }) => name)
     const name = `${ours} against ${theirs}; above 1 is better`
-    const ratio = {
-      title: `${METRICS[metric].label} ratio`,
-      labels: compared.map((each) => each.name),
-      series: [{ name, values: compared.map(({ ratios }) => ratios![metric]) }],
-    }
-    return [...charts, { title: ratio.title, svg: barChart(ratio, 1) }]
+    const title = `${METRICS[metric].label} ratio`
+    const rows = compared.flatMap(({ name: label, ratios }) =>
+      ratios![metric] ? { label, ...ratios![metric] } : [],
+    )
+    return [...charts, { title, svg: ratioChart(title, name, rows) }]
   })
 }
 

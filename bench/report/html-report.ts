@@ -18,7 +18,8 @@ p { margin: .25rem 0; color: var(--muted); overflow-wrap: anywhere }
 .answer-chart { margin: 1rem 0 2rem; max-width: 45rem }
 .charts { display: grid; gap: 1rem; align-items: start;
   grid-template-columns: repeat(auto-fill, minmax(min(100%, 34rem), 1fr)) }
-.chart { box-sizing: border-box; width: 100%; height: auto; border: 1px solid var(--grid) }
+.chart { box-sizing: border-box; width: 100%; border: 1px solid var(--grid) }
+.chart[viewBox] { height: auto }
 .scroll { margin: .5rem 0; overflow-x: auto }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums }
 th, td { padding: .25rem .75rem; border-bottom: 1px solid var(--grid); text-align: right; white-space: pre }

@@ -9,10 +9,14 @@ export const MARGIN = 16
 export const PLOT_TOP = 64
 export const AXIS_HEIGHT = 44
 const CURVE_HEIGHT = 220
-const BAR = { height: 14, gap: 2, rowGap: 12, labelWidth: 64 }
+const TICK_LABEL_WIDTH = 64
+/** `from` and `to` are percentages of the chart's width. The rest is room for a bar's value. */
+const BAR = { height: 13, gap: 3, rowGap: 8, from: 3, to: 84, ticks: 4 }
+const LINE_HEIGHT = 16
 /** An estimate for 12 px text, which cannot be measured without a browser. */
 export const CHARACTER_WIDTH = 6.4
-const MAX_LABEL_CHARS = 60
+/** The part of a label that fits on one line on a phone. */
+const LABEL_LINE = /\S.{0,51}(?=\s|$)|\S{52}/g
 const TICKS = 5
 /** A curve whose values span more than this factor gets a logarithmic axis. */
 const LOG_SPAN = 50
@@ -23,14 +27,17 @@ const DARK = ['#58a6ff', '#f0a04b', '#56d364', '#ff80c8', '#bc8cff', '#b1bac4']
 export const SERIES_COLOURS = LIGHT.length
 
 const palette = (paper: string, ink: string, grid: string, series: readonly string[]): string =>
-  `.chart .paper{fill:${paper}}.chart text{fill:${ink}}.chart .grid{stroke:${grid}}` +
-  `.chart .rule{stroke:${ink}}.chart .reference{stroke:${ink};stroke-opacity:.45;stroke-dasharray:3}` +
+  `.chart .paper{fill:${paper}}.chart text{fill:${ink};stroke:${paper}}.chart .grid{stroke:${grid}}` +
+  `.chart .rule{stroke:${ink}}.chart .reference{stroke:${ink};stroke-dasharray:3}` +
   series.map((colour, index) => `.chart .s${index}{fill:${colour};stroke:${colour}}`).join('')
 const STYLE =
-  '.chart text{font-family:system-ui,sans-serif;font-size:12px}' +
+  '.chart text{font-family:system-ui,sans-serif;font-size:12px;stroke-width:3;paint-order:stroke}' +
   '.chart .title{font-size:15px;font-weight:600}.chart polyline.curve{fill:none;stroke-width:2}' +
   palette('#fff', '#1f2328', '#d8dee4', LIGHT) +
   `@media(prefers-color-scheme:dark){${palette('#0d1117', '#e6edf3', '#30363d', DARK)}}`
+
+/** Pixels, or a percentage of the chart's width. */
+type X = number | string
 
 interface Axis {
   readonly scale: (value: number) => number
@@ -49,46 +56,62 @@ export interface ChartData {
   }[]
 }
 
-/** `reference` draws a line at that value. */
+/** A standalone SVG of ratios with their ranges, and a line at 1. `legend` says what they compare. */
+export function ratioChart(
+  title: string,
+  legend: string,
+  ratios: readonly (Spread & { readonly label: string })[],
+): string {
+  const labels = ratios.map(({ label }) => label)
+  return barChart({ title, labels, series: [{ name: legend, values: ratios }] }, 1)
+}
+
+/**
+ * `reference` draws a line at that value. Horizontal positions are percentages, so a narrow page
+ * shortens the bars and does not shrink the text.
+ */
 export function barChart(data: ChartData, reference?: number): string {
-  const labels = data.labels.map((label) =>
-    label.length > MAX_LABEL_CHARS ? `${label.slice(0, MAX_LABEL_CHARS - 3)}...` : label,
-  )
-  const left = MARGIN + 8 + Math.max(...labels.map(({ length }) => length)) * CHARACTER_WIDTH
-  const barsHeight = data.series.length * (BAR.height + BAR.gap)
-  const bottom = PLOT_TOP + labels.length * (barsHeight + BAR.rowGap)
   const highest = Math.max(reference ?? 0, ...spreadsOf(data).map(({ max }) => max))
-  const x = scaleLinear([0, highest || 1], [left, WIDTH - BAR.labelWidth]).nice(TICKS)
-  const grid = x
-    .ticks(TICKS)
-    .flatMap((tick) => [
-      line('grid', x(tick), PLOT_TOP, x(tick), bottom),
-      text(formatNumber(tick), x(tick), bottom + 16, 'middle'),
-    ])
-  if (reference !== undefined)
-    grid.push(line('reference', x(reference), PLOT_TOP, x(reference), bottom))
-  const rows = labels.flatMap((label, row) => {
-    const top = PLOT_TOP + row * (barsHeight + BAR.rowGap) + BAR.rowGap / 2
-    const bars = data.series.flatMap(({ values }, index) => {
+  const scale = scaleLinear([0, highest || 1], [BAR.from, BAR.to]).nice(BAR.ticks)
+  const x = (value: number): string => `${scale(value).toFixed(1)}%`
+
+  const rows: string[] = []
+  let y = PLOT_TOP
+  for (const [row, label] of data.labels.entries()) {
+    for (const part of label.match(LABEL_LINE) ?? []) {
+      y += LINE_HEIGHT
+      rows.push(element('text', { x: x(0), dx: 4, y: y - 4 }, escapeMarkup(part)))
+    }
+    for (const [index, { values }] of data.series.entries()) {
       const value = values[row]
-      if (!value) return []
-      const y = top + index * (BAR.height + BAR.gap)
+      if (!value) continue
+      const { median, min, max } = value
+      const width = `${(scale(median) - BAR.from).toFixed(1)}%`
       const middle = y + BAR.height / 2
-      const width = x(value.median) - left
-      return [
-        element('rect', { class: `s${index}`, x: left, y, width, height: BAR.height - 1 }),
-        line('rule', x(value.min), middle, x(value.max), middle),
-        text(formatNumber(value.median), x(value.max) + 6, middle + 4),
-      ]
-    })
-    return [text(label, left - 8, top + barsHeight / 2 + 3, 'end'), ...bars]
-  })
-  return frame(data, bottom + AXIS_HEIGHT - MARGIN, [...grid, ...rows])
+      rows.push(
+        element('rect', { class: `s${index}`, x: x(0), y, width, height: BAR.height }),
+        line('rule', x(min), middle, x(max), middle),
+        element('text', { x: x(max), dx: 6, y: middle + 4 }, formatNumber(median)),
+      )
+      y += BAR.height + BAR.gap
+    }
+    y += BAR.rowGap
+  }
+
+  const grid = scale
+    .ticks(BAR.ticks)
+    .flatMap((tick) => [
+      line('grid', x(tick), PLOT_TOP, x(tick), y),
+      text(formatNumber(tick), x(tick), y + LINE_HEIGHT, 'middle'),
+    ])
+  const rule =
+    reference === undefined ? [] : [line('reference', x(reference), PLOT_TOP, x(reference), y)]
+  return frame(data, y + AXIS_HEIGHT - MARGIN, [...grid, ...rule, ...rows], { isFluid: true })
 }
 
 /** The points are evenly spaced, whatever their labels. */
 export function curveChart(data: ChartData, axisLabel: string): string {
-  const [left, bottom] = [MARGIN + BAR.labelWidth, PLOT_TOP + CURVE_HEIGHT]
+  const [left, bottom] = [MARGIN + TICK_LABEL_WIDTH, PLOT_TOP + CURVE_HEIGHT]
   const { scale: y, ticks, isLog } = axisOf(spreadsOf(data), [bottom, PLOT_TOP])
   const x = scalePoint([...data.labels.keys()], [left, WIDTH - MARGIN]).padding(0.4)
   const axes = [
@@ -131,7 +154,7 @@ export function axisOf(values: readonly Spread[], range: readonly [number, numbe
   return { scale, ticks: scale.ticks(TICKS), isLog: false }
 }
 
-/** A legend that needs several rows moves the body down. */
+/** A legend that needs several rows moves the body down. A fluid chart is not scaled to its box. */
 export function frame(
   {
     title,
@@ -139,6 +162,7 @@ export function frame(
   }: { readonly title: string; readonly series: readonly { readonly name: string }[] },
   bodyHeight: number,
   body: readonly string[],
+  { isFluid = false } = {},
 ): string {
   let [x, shift] = [MARGIN, 0]
   const legend = series.flatMap(({ name }, index) => {
@@ -158,7 +182,7 @@ export function frame(
     return [swatch, text(name, from + 16, 47 + shift)]
   })
   const height = bodyHeight + shift
-  const size = { viewBox: `0 0 ${WIDTH} ${height}`, width: WIDTH, height }
+  const size = { ...(!isFluid && { viewBox: `0 0 ${WIDTH} ${height}` }), width: WIDTH, height }
   return element(
     'svg',
     {
@@ -169,7 +193,7 @@ export function frame(
       ...size,
     },
     element('style', {}, STYLE),
-    element('rect', { class: 'paper', width: WIDTH, height }),
+    element('rect', { class: 'paper', width: '100%', height }),
     element('text', { class: 'title', x: MARGIN, y: 24 }, escapeMarkup(title)),
     ...legend,
     ...(shift === 0 ? body : [element('g', { transform: `translate(0 ${shift})` }, ...body)]),
@@ -180,10 +204,10 @@ function spreadsOf({ series }: ChartData): readonly Spread[] {
   return series.flatMap(({ values }) => values.flatMap((value) => value ?? []))
 }
 
-export function line(className: string, x1: number, y1: number, x2: number, y2: number): string {
+export function line(className: string, x1: X, y1: number, x2: X, y2: number): string {
   return element('line', { class: className, x1, y1, x2, y2 })
 }
 
-export function text(content: string, x: number, y: number, anchor = 'start'): string {
+export function text(content: string, x: X, y: number, anchor = 'start'): string {
   return element('text', { x, y, 'text-anchor': anchor }, escapeMarkup(content))
 }
