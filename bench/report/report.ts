@@ -1,5 +1,6 @@
 // The result of a benchmark. This is the format of `--json`; the tables and charts derive from it.
 import type { Limit, Wait } from '../../failures/causes/index.ts'
+import type { MachineLoad } from '../support/machine-load.ts'
 import { METRIC_NAMES, METRICS, type MetricFigures, type MetricName } from './metrics.ts'
 
 export interface Report {
@@ -130,6 +131,8 @@ export interface BenchRun {
   readonly figures: MetricFigures
   readonly details?: Readonly<Record<string, number>>
   readonly verification?: Verification
+  /** Only on Linux. A report from an earlier release has none. */
+  readonly machineLoad?: MachineLoad
 }
 
 export interface Verification {

@@ -6,9 +6,9 @@ import { attempt } from '../../src/base/attempt.ts'
 import { contentOf } from '../../src/real/data-directory.ts'
 
 const KIB = 1024
-/** The indexes of utime and stime in /proc/PID/stat, counted from the end of the command name. */
+/** The indexes of utime and stime for `readStat`. */
 const CPU_FIELDS = [11, 12]
-const TICK_MS = 10
+export const TICK_MS = 10
 const HAS_PROC = existsSync('/proc/self/status')
 
 export function residentMib(pid: number): number {
@@ -28,9 +28,15 @@ export function anonymousResidentMib(pid: number): number {
 /** User and system CPU time since the process started. */
 export function cpuMs(pid: number): number {
   if (!HAS_PROC) return usageFromPs(pid).cpuMs
-  const stat = contentOf(`/proc/${pid}/stat`)
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  const fields = readStat(pid)
   return CPU_FIELDS.reduce((sum, at) => sum + Number(fields[at]) * TICK_MS, 0)
+}
+
+/** The fields of /proc/PID/stat that follow the command name. None if the process has exited. */
+export function readStat(pid: number): readonly number[] {
+  const stat = contentOf(`/proc/${pid}/stat`)
+  const fields = stat.slice(stat.lastIndexOf(')') + 2)
+  return fields === '' ? [] : fields.split(' ').map(Number)
 }
 
 export function openFiles(pid: number): number {
