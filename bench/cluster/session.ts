@@ -12,6 +12,7 @@ import { generateCertificates, settings as checkSettingNames } from '../../fixtu
 import type { BenchBaseline, ReportPlan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, BenchRun } from '../report/report.ts'
+import { withMachineLoad } from '../support/machine-load.ts'
 import { BenchCluster } from './target.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
@@ -167,8 +168,12 @@ export async function alternate<Side extends { readonly name: string }>(
   for (let number = 1; number <= runs; number += 1) {
     for (const [index, side] of sides.entries()) {
       session.signal.throwIfAborted()
-      const run = await runOnce(side, number === runs && index === sides.length - 1)
-      bySide[index]!.push(run)
+      const { result: run, machineLoad } = await withMachineLoad(
+        () => runOnce(side, number === runs && index === sides.length - 1),
+        // An existing cluster may run on this machine.
+        { usesOtherProcesses: session.isExternal },
+      )
+      bySide[index]!.push({ ...run, machineLoad })
       session.progress(`  ${side.name}, run ${number} of ${runs}: ${describeFigures(run.figures)}`)
     }
   }

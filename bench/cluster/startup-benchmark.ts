@@ -106,13 +106,13 @@ async function measureEmbedded(
   const processes: (readonly MetricFigures[])[] = []
   session.progress(cases[0]![0])
   await startEmbedded(kind)
-  await alternate(session, [{ name }], async () => {
+  const [measured] = await alternate(session, [{ name }], async () => {
     const clusters = await startEmbedded(kind)
     processes.push(clusters)
     return { figures: clusters[0]! }
   })
   return cases.map(([title, index]) => {
-    const runs = processes.map((clusters) => ({ figures: clusters[index]! }))
+    const runs = measured!.map((run, at) => ({ ...run, figures: processes[at]![index]! }))
     return caseResult({ name: title, settings: EMBEDDED_SETTINGS }, [{ name, warmUp: null, runs }])
   })
 }
