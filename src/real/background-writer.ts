@@ -3,7 +3,6 @@ import { copyInto, POOLED_BYTES_MIN, requestPool } from '../base/buffer-pool.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
 import { messageOf } from '../base/errors.ts'
 import { startHelperThread } from './helper-thread.ts'
-import { allowReadsIntoSharedMemory } from './socket-reader.ts'
 
 const MIB = 1024 * 1024
 /** Bounds the bytes that are waiting to be written. */
@@ -16,12 +15,8 @@ const EXIT_CHECK_MS = 100
 
 export type WriteCommand = readonly [fd: number, position: number, chunks: readonly Uint8Array[]]
 
-/** The thread's first message. Each later one says whether a write was complete. */
-export interface WriteThreadReady {
-  readonly readsIntoSharedMemory: boolean
-}
-
 export interface WriteThreadData {
+  /** The thread's first message is `ready`. Each later one says whether a write was complete. */
   readonly port: MessagePort
   /** Counts finished writes, so that the main thread can poll for them or block until the next. */
   readonly completed: Int32Array
@@ -130,12 +125,11 @@ class BackgroundWriter {
       while (this.#pending.length > 0) this.waitForNext()
     })
 
-    port.on('message', (message: WriteThreadReady | boolean) => {
+    port.on('message', (message: 'ready' | boolean) => {
       if (typeof message === 'boolean') return this.#complete(port, message)
       if (this.#isDisabled) return
 
       this.#thread = { ...words, port }
-      if (message.readsIntoSharedMemory) allowReadsIntoSharedMemory()
       requestPool.allocateWith(sharedAllocator())
     })
     port.unref()

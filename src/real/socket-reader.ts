@@ -1,3 +1,4 @@
+import { readSync } from 'node:fs'
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net'
 
 /** Large enough for a producer's five requests in flight, and small enough for a CPU cache. */
@@ -5,7 +6,8 @@ const SHARED_BUFFER_BYTES = 512 * 1024
 
 /** Reads are never nested, so all sockets of a thread can use the same buffer. */
 let sharedBuffer: Buffer | null = null
-let readsIntoSharedMemory = false
+/** Receives the first byte of a read whose destination Node's sockets do not accept. */
+const firstByte = Buffer.alloc(1)
 
 /** Receives the reads of a socket that was created with `readOptions`. */
 export interface SocketReader {
@@ -15,24 +17,36 @@ export interface SocketReader {
   readTarget(): Buffer | null
 }
 
-/** Until this is called, bytes for a SharedArrayBuffer are read elsewhere, and the reader copies them. */
-export function allowReadsIntoSharedMemory(): void {
-  readsIntoSharedMemory = true
-}
-
-/** The `onread` option of a socket, which reads without allocating a buffer each time. */
-export function readOptions(reader: SocketReader): OnReadOpts {
+/**
+ * The `onread` option of a socket, which reads without allocating a buffer each time. Node throws if
+ * it reads into a SharedArrayBuffer, so such a target needs the socket's descriptor.
+ */
+export function readOptions(reader: SocketReader, descriptor = -1): OnReadOpts {
   return {
     buffer: () => {
       const target = reader.readTarget()
-      const isUsable =
-        target !== null && (readsIntoSharedMemory || target.buffer instanceof ArrayBuffer)
-      return isUsable ? target : (sharedBuffer ??= Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES))
+      if (target?.buffer instanceof ArrayBuffer) return target
+      if (target !== null && descriptor >= 0) return firstByte
+      return (sharedBuffer ??= Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES))
     },
     callback: (count, buffer) => {
-      reader.onRead((buffer as Buffer).subarray(0, count), count === buffer.length)
+      const target = buffer === firstByte ? reader.readTarget() : null
+      const bytes = target ?? (buffer as Buffer)
+      const length = target === null ? count : continueRead(descriptor, target)
+      reader.onRead(bytes.subarray(0, length), length === bytes.length)
       return true
     },
+  }
+}
+
+/** Fills `target` with `firstByte` and whatever else has arrived, and returns the number of bytes. */
+function continueRead(descriptor: number, target: Buffer): number {
+  target.set(firstByte)
+  try {
+    return 1 + readSync(descriptor, target, 1, target.length - 1, null)
+  } catch {
+    // Nothing has arrived, or the connection has ended, which Node's next read reports.
+    return 1
   }
 }
 
@@ -50,8 +64,9 @@ export function descriptorOf(socket: Socket): number {
 export function reopenWithReader(accepted: Socket, reader: SocketReader): Socket | null {
   const handle = Reflect.get(accepted, '_handle') as SocketConstructorOpts['handle']
   if ('encrypted' in accepted || !handle || !('useUserBuffer' in handle)) return null
+  const onread = readOptions(reader, descriptorOf(accepted))
   Reflect.set(accepted, '_handle', null)
   accepted.destroy()
-  const options = { handle, readable: true, writable: true, onread: readOptions(reader) }
+  const options = { handle, readable: true, writable: true, onread }
   return new Socket(options)
 }

@@ -2,8 +2,7 @@
 import { writevSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
 import { totalBytes } from '../base/chunked-bytes.ts'
-import type { WriteCommand, WriteThreadData, WriteThreadReady } from './background-writer.ts'
-import { tryReadIntoSharedMemory } from './shared-memory-read.ts'
+import type { WriteCommand, WriteThreadData } from './background-writer.ts'
 
 const { port, completed, hasExited } = workerData as WriteThreadData
 
@@ -16,9 +15,7 @@ port.on('message', (command: WriteCommand) => {
   Atomics.notify(completed, 0)
 })
 
-void tryReadIntoSharedMemory().then((readsIntoSharedMemory) => {
-  port.postMessage({ readsIntoSharedMemory } satisfies WriteThreadReady)
-})
+port.postMessage('ready')
 
 /** After a failed or short write, the main thread repeats it, and so learns the reason. */
 function write([fd, position, chunks]: WriteCommand): boolean {
