@@ -15,9 +15,11 @@ const COMMANDS = {
  * The comment has a usage line, unless the script parses its options with commander.
  */
 const SCRIPTS = {
+  publish: 'Every published figure, for the manual and the README',
   fixture: 'Startup, reset, fork and memory of a test cluster',
   tests: 'Time of whole tests with kafkajs, Platformatic and librdkafka, including failures',
   suite: 'Time of the 50 tests of examples/order-service, against a running Apache Kafka',
+  clients: "A production load from Kafka's Java clients, against Apache Kafka",
   recording: 'Cost of recording the requests of a command that only produces',
   bindings: 'Time until a Python, Java or Go test has its cluster',
   containers: 'Time until a container of kafkette containers is ready',

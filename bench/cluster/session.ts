@@ -62,10 +62,7 @@ export class BenchSession {
     ]
     this.properties = this.isExternal ? {} : { ...PROMPT_DELETION, ...options.set }
     const environment = {
-      cpu: cpus()[0]?.model.trim() ?? 'unknown',
-      cores: availableParallelism(),
-      memoryBytes: totalmem(),
-      os: `${type()} ${release()} ${process.arch}`,
+      ...describeHost(),
       node: process.versions.node,
       kafkette: hooks.version,
       java: kafka === null ? null : javaVersion(kafka),
@@ -152,7 +149,19 @@ async function findKafka({ kafkaHome }: SessionOptions, hooks: SessionHooks): Pr
   }
 }
 
-function javaVersion({ java }: ApacheKafka): string {
+export function describeHost(): Pick<
+  Report['environment'],
+  'cpu' | 'cores' | 'memoryBytes' | 'os'
+> {
+  return {
+    cpu: cpus()[0]?.model.trim() ?? 'unknown',
+    cores: availableParallelism(),
+    memoryBytes: totalmem(),
+    os: `${type()} ${release()} ${process.arch}`,
+  }
+}
+
+export function javaVersion({ java }: ApacheKafka): string {
   const { stderr } = spawnSync(java, ['-version'], { encoding: 'utf8' })
   return /version "([^"]+)"/.exec(stderr)?.[1] ?? 'unknown'
 }
@@ -181,7 +190,7 @@ export async function alternate<Side extends { readonly name: string }>(
 }
 
 /** The `ssl.*` configs of brokers and their clients, with a new certificate authority. */
-async function createTlsConfigs(): Promise<Record<'broker' | 'client', Properties>> {
+export async function createTlsConfigs(): Promise<Record<'broker' | 'client', Properties>> {
   const { ca, broker } = await generateCertificates([], [])
   const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca }
   return {
