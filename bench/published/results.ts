@@ -1,0 +1,58 @@
+// The results file, from which `npm run generate` writes every published figure.
+import { METRICS, type MetricName } from '../report/metrics.ts'
+import type { BenchSide, Report } from '../report/report.ts'
+import type { Measurement } from '../support/measurement.ts'
+import type { PublishedBenchmark } from './benchmarks.ts'
+
+export const RESULTS_FILE = new URL('../../docs/reference/benchmarks.json', import.meta.url)
+
+const REPORTED_METRICS: readonly MetricName[] = [
+  'mbPerSecond',
+  'readyMs',
+  'latencyP99Ms',
+  'latencyP999Ms',
+  'brokerCpuSecondsPerGib',
+  'brokerRssMib',
+]
+
+/** Everything that must be equal for two figures to be published together. */
+export interface Conditions {
+  readonly commit: string
+  readonly versions: Readonly<Record<'kafkette' | 'node' | 'java' | 'kafka', string>>
+  readonly host: Pick<Report['environment'], 'cpu' | 'cores' | 'memoryBytes' | 'os'>
+}
+
+export interface BenchmarkResult extends PublishedBenchmark {
+  /** The share of the CPU time that other work took, or null if it was small. */
+  readonly busyShare: number | null
+  readonly measurements: readonly Measurement[]
+}
+
+export interface Results extends Conditions {
+  readonly format: 1
+  readonly finishedAt: string
+  readonly benchmarks: readonly BenchmarkResult[]
+}
+
+/** Converts a report of `kafkette bench`. An ID is `BENCHMARK.CASE.METRIC`. */
+export function measurementsOf({ benchmark, cases }: Report): readonly Measurement[] {
+  return cases.flatMap(({ name, sides }) => {
+    const [ours, theirs] = sides
+    const words = name.toLowerCase().match(/[a-z0-9]+/g) ?? []
+    const warmUps = sides.flatMap(({ warmUp }) => warmUp ?? [])
+
+    return REPORTED_METRICS.filter((metric) => ours!.summary[metric]).map((metric) => {
+      const { label, unit, better } = METRICS[metric]
+      const valuesOf = ({ runs }: BenchSide): number[] => runs.map((run) => run.figures[metric]!)
+      return {
+        id: `${benchmark}.${words.join('-')}.${metric}`,
+        name: `${name}, ${label}`,
+        unit,
+        better: better!,
+        values: valuesOf(ours!),
+        ...(theirs !== undefined && { peer: { name: theirs.name, values: valuesOf(theirs) } }),
+        ...(warmUps.length > 0 && { isPlateau: warmUps.every(({ isPlateau }) => isPlateau) }),
+      }
+    })
+  })
+}
