@@ -6,13 +6,14 @@
 // run continues if the commit, the versions and the host are the same.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { isDeepStrictEqual } from 'node:util'
 import { Command } from 'commander'
 import { ApacheKafka } from '../fixture/launch/index.ts'
 import { contentOf } from '../src/real/data-directory.ts'
+import { removeFile } from '../src/real/remove-files.ts'
 import { describeHost, javaVersion } from './cluster/session.ts'
 import { PUBLISHED_BENCHMARKS, type PublishedBenchmark } from './published/benchmarks.ts'
 import {
@@ -59,7 +60,7 @@ const results: Results = {
   benchmarks,
 }
 writeFileSync(RESULTS_FILE, `${JSON.stringify(results, withFewDigits, 2)}\n`)
-rmSync(PROGRESS_FILE)
+removeFile(PROGRESS_FILE)
 execFileSync(process.execPath, ['tools/generate.ts'], { cwd: ROOT, stdio: 'inherit' })
 
 async function readConditions(): Promise<Conditions> {
