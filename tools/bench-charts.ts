@@ -3,6 +3,7 @@
 //   node tools/bench-charts.ts REPORT.json DIRECTORY [PREFIX]
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { answerOf } from '../bench/report/answer.ts'
 import { reportCharts } from '../bench/report/charts.ts'
 import type { Report } from '../bench/report/report.ts'
 
@@ -12,7 +13,11 @@ if (file === undefined || directory === undefined) {
   process.exit(2)
 }
 mkdirSync(directory, { recursive: true })
-for (const { title, svg } of reportCharts(JSON.parse(readFileSync(file, 'utf8')) as Report)) {
+const report = JSON.parse(readFileSync(file, 'utf8')) as Report
+for (const { title, svg } of [
+  { title: 'answer', svg: answerOf(report).chart },
+  ...reportCharts(report),
+]) {
   const words = `${prefix} ${title}`.toLowerCase().match(/[a-z0-9]+/g)!
   const path = join(directory, `${words.join('-')}.svg`)
   writeFileSync(path, `${svg}\n`)

@@ -1,8 +1,9 @@
-import { reportCharts } from './charts.ts'
+import { answerOf } from './answer.ts'
+import { reportCharts, type Chart } from './charts.ts'
 import { element, escapeMarkup } from '../../src/base/markup.ts'
-import type { Report, ReportSection, ServiceResult } from './report.ts'
+import type { Report, ReportSection } from './report.ts'
 import { headingLines, sections } from './sections.ts'
-import { answerLines, serviceChart, warningLines } from './service-report.ts'
+import { warningLines } from './warnings.ts'
 
 const STYLE = `
 :root { color-scheme: light dark; --paper: #fff; --ink: #1f2328; --muted: #59636e; --grid: #d8dee4 }
@@ -11,15 +12,20 @@ const STYLE = `
 }
 body { margin: 2rem auto; padding: 0 1rem; max-width: 76rem; background: var(--paper);
   color: var(--ink); font: 14px/1.5 system-ui, sans-serif }
-h2 { margin: 2rem 0 .5rem; font-size: 1.15rem; overflow-wrap: anywhere }
+h1 { margin: 0; color: var(--muted); font-size: 1rem; font-weight: 400 }
+h2, summary { margin: 2rem 0 .5rem; font-size: 1.15rem; font-weight: 700; overflow-wrap: anywhere }
 p { margin: .25rem 0; color: var(--muted); overflow-wrap: anywhere }
-.answer { color: var(--ink); font-size: 1.3rem; font-weight: 600 }
+.answer { max-width: 60rem; color: var(--ink); font-size: 1.3rem; font-weight: 600 }
 .warning { margin: 1rem 0; padding: .5rem 1rem; border: 2px solid #bf8700; color: var(--ink); font-weight: 600 }
-.answer-chart { margin: 1rem 0 2rem; max-width: 45rem }
+.note { color: var(--ink) }
+.warning, figure { box-sizing: border-box; max-width: 45rem }
+figure { margin: 1rem 0 }
+footer { margin-top: 2rem }
 .charts { display: grid; gap: 1rem; align-items: start;
   grid-template-columns: repeat(auto-fill, minmax(min(100%, 34rem), 1fr)) }
 .chart { box-sizing: border-box; width: 100%; border: 1px solid var(--grid) }
 .chart[viewBox] { height: auto }
+.scroll .chart { min-width: 34rem }
 .scroll { margin: .5rem 0; overflow-x: auto }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums }
 th, td { padding: .25rem .75rem; border-bottom: 1px solid var(--grid); text-align: right; white-space: pre }
@@ -30,7 +36,11 @@ th:first-child, td:first-child { padding-left: 0; text-align: left }`
 export function htmlReport(report: Report): string {
   const title = `Kafkette ${report.benchmark} benchmark`
   const { details, overview } = sections(report)
-  const { service } = report
+  const { sentence, notes, chart, chartedMetric } = answerOf(report)
+  const charts = report.service === undefined ? reportCharts(report, chartedMetric) : []
+  const paragraph = (className: string, text: string): string =>
+    element('p', { class: className }, escapeMarkup(text))
+
   return [
     '<!doctype html>',
     '<html lang="en">',
@@ -38,41 +48,54 @@ export function htmlReport(report: Report): string {
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     textElement('title', title),
     element('style', {}, STYLE),
-    textElement('h1', title),
-    ...(service === undefined ? [] : answerMarkup(report, service)),
-    ...[report.startedAt, ...headingLines(report)].map((line) => textElement('p', line)),
+    element('header', {}, textElement('h1', title)),
+    '<main>',
+    paragraph('answer', sentence),
+    ...warningLines(report).map((line) => paragraph('warning', line)),
+    element('figure', {}, chart),
+    ...notes.map((note) => paragraph('note', note)),
+    ...headingLines(report).map((line) => textElement('p', line)),
     ...overview.map(sectionMarkup),
-    ...(service === undefined ? chartsMarkup(report) : []),
-    ...details.map(sectionMarkup),
+    ...(charts.length === 0 ? [] : [chartsMarkup(charts)]),
+    ...(details.length === 0 ? [] : [detailsMarkup(details)]),
+    '</main>',
+    element('footer', {}, textElement('p', `Started at ${report.startedAt}`)),
     '</html>\n',
   ].join('\n')
 }
 
-function answerMarkup(report: Report, service: ServiceResult): readonly string[] {
-  return [
-    ...warningLines(service).map((line) => element('p', { class: 'warning' }, escapeMarkup(line))),
-    ...answerLines(service).map((line) => element('p', { class: 'answer' }, escapeMarkup(line))),
-    textElement('p', service.limit?.remedy ?? ''),
-    element('div', { class: 'answer-chart' }, serviceChart(report, service)),
-  ]
+function chartsMarkup(charts: readonly Chart[]): string {
+  const all = charts.map(({ title, svg }) => scrollable(title, svg))
+  return element('section', {}, '<h2>Charts</h2>', element('div', { class: 'charts' }, ...all))
 }
 
-function chartsMarkup(report: Report): readonly string[] {
-  const charts = reportCharts(report).map(({ svg }) => svg)
-  return [textElement('h2', 'Charts'), element('div', { class: 'charts' }, charts.join('\n'))]
+function detailsMarkup(details: readonly ReportSection[]): string {
+  const summary = textElement('summary', 'All figures of each case')
+  return element('details', {}, summary, ...details.map(sectionMarkup))
 }
 
 function sectionMarkup({ title, description, head, rows, notes }: ReportSection): string {
+  // The empty corner of a table is not a header.
+  const cell = (tag: string, text: string): string => textElement(text === '' ? 'td' : tag, text)
   const row = (tag: string, cells: readonly string[]): string =>
-    element('tr', {}, ...cells.map((cell) => textElement(tag, cell)))
+    element('tr', {}, ...cells.map((text) => cell(tag, text)))
   const table = element('table', {}, row('th', head), ...rows.map((cells) => row('td', cells)))
   return element(
     'section',
     {},
     textElement('h2', title),
     textElement('p', description),
-    element('div', { class: 'scroll' }, table),
+    scrollable(title, table),
     ...notes.map((note) => textElement('p', note)),
+  )
+}
+
+/** A keyboard can scroll only an element that takes the focus. */
+function scrollable(label: string, markup: string): string {
+  return element(
+    'div',
+    { class: 'scroll', role: 'group', 'aria-label': label, tabindex: 0 },
+    markup,
   )
 }
 

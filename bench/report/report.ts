@@ -152,6 +152,16 @@ export interface Spread {
 /** Null stands for a metric that is unavailable. */
 export type MetricSummary = Readonly<Partial<Record<MetricName, Spread | null>>>
 
+/** The opening of a report. The terminal has no chart. */
+export interface Answer {
+  readonly sentence: string
+  /** What to do next. They follow the warnings. */
+  readonly notes: readonly string[]
+  readonly chart: string
+  /** The metric whose values the chart shows, so that no other chart repeats them. */
+  readonly chartedMetric?: MetricName
+}
+
 /** A table with its text, as the terminal and the page show it. */
 export interface ReportSection {
   readonly title: string

@@ -9,12 +9,11 @@ import {
   type ReportSection,
   type BenchSide,
 } from './report.ts'
-import { describeLink, describeSettings, formatSpread } from './section-text.ts'
+import { describeLink, describeSettings, formatSpread, missesRate } from './section-text.ts'
 import { serviceSections } from './service-report.ts'
 
 /** A generator that uses this much of its one core limits the throughput. */
 const GENERATOR_BOUND_PERCENT = 85
-const RATE_SHORTFALL = 0.95
 const SHARE = 'share of the bare loop'
 const MIN_COMPRESSION_RATIO = 1.05
 /** Followers that received less than this share of the records have fallen behind. */
@@ -42,18 +41,21 @@ export function headingLines({ environment, settings, cases }: Report): readonly
   ]
 }
 
-/** `details` has a section per case. `overview` has the tables that compare several cases. */
+/** `overview` has a row for each case, and `details` has all figures of each case. */
 export function sections(report: Report): Record<'details' | 'overview', readonly ReportSection[]> {
   const { cases, baseline, service } = report
   const verdict = baseline === undefined ? [] : [baselineSection(baseline)]
   if (service !== undefined) {
-    return { details: [], overview: [...serviceSections(report, service), ...verdict] }
+    return { details: [], overview: [...verdict, ...serviceSections(report, service)] }
   }
 
   const details = cases.map(caseSection)
-  if (cases.length === 1) return { details: [], overview: [...details, ...verdict] }
+  if (cases.length === 1) return { details: [], overview: [...verdict, ...details] }
+
+  const single = cases.filter(({ sweeps = [] }) => sweeps.length === 0)
+  const summary = single.length === 0 ? [] : [summarySection(single)]
   const sweeps = [...sweepGroups(cases)].map(([group, own]) => sweepSection(group, own))
-  return { details, overview: [summarySection(cases), ...sweeps, ...verdict] }
+  return { details, overview: [...verdict, ...summary, ...sweeps] }
 }
 
 function caseSection(result: CaseResult): ReportSection {
@@ -139,9 +141,7 @@ function sweepSection(group: string, cases: readonly CaseResult[]): ReportSectio
       ...metrics.map((name) => `${METRICS[name].label}\n(${METRICS[name].unit})`),
     ],
     rows,
-    notes: hasMiss
-      ? ['* The requested rate was not reached, so latency grows with --duration.']
-      : [],
+    notes: hasMiss ? ['* The requested rate was not reached.'] : [],
   }
 }
 
@@ -188,14 +188,4 @@ function warnings({ settings }: CaseResult, side: CaseResult['sides'][number]): 
     missesRate(settings, side) && 'the requested rate was not reached',
     opened > requested && `${opened} connections were used, because each leader needs one`,
   ].filter((warning) => warning !== false)
-}
-
-function missesRate(
-  settings: CaseResult['settings'],
-  { summary }: CaseResult['sides'][number],
-): boolean {
-  // A run also includes the round trips that acknowledge and fetch its last record.
-  const tailMs = 2 * (Number(settings['clientRttMs'] ?? 0) + Number(settings['brokerRttMs'] ?? 0))
-  const expected = Number(settings['rate']) / (1 + tailMs / Number(settings['durationMs'] ?? 1))
-  return (summary.recordsPerSecond?.median ?? Infinity) < RATE_SHORTFALL * expected
 }

@@ -1,16 +1,16 @@
 // The parts of a report that only the benchmark of a service has.
 import { formatNumber, METRICS, metricTitle, type MetricName } from './metrics.ts'
 import type {
+  Answer,
   CaseResult,
-  LinkCheck,
   ServiceDiagnosis,
   Report,
   ReportSection,
   ServiceResult,
   Spread,
 } from './report.ts'
-import { describeLink, describeSettings, formatSpread, isAccurate } from './section-text.ts'
-import { barChart, curveChart } from './svg-charts.ts'
+import { describeLink, describeSettings, formatSpread } from './section-text.ts'
+import { barChart, seriesOf } from './svg-charts.ts'
 
 const BACKLOG_METRICS = [
   'recordsPerSecond',
@@ -27,36 +27,16 @@ const PACED_METRICS = [
 ] as const
 const RATE_TITLE = metricTitle('recordsPerSecond')
 
-const OVERLOAD =
-  'This machine did not reproduce the configured link, so it is probably overloaded, and these figures are unreliable. Measure again when it is idle'
-
-export function listWarnings(
-  links: readonly LinkCheck[],
-  databaseBypass: string | null,
-): readonly string[] {
-  return [
-    ...(links.every(isAccurate) ? [] : [OVERLOAD]),
-    ...(databaseBypass === null ? [] : [`The database was not timed, because ${databaseBypass}`]),
-  ]
-}
-
-/** They stand next to the answer. */
-export function warningLines({ warnings = [] }: ServiceResult): readonly string[] {
-  return warnings.map((text) => `WARNING: ${text}`)
-}
-
-/** The last lines of the text, and the first of the page. */
-export function answerLines({
-  recordsPerSecond,
-  lowerBound,
-  limit,
-}: ServiceResult): readonly string[] {
-  const rate =
-    recordsPerSecond >= 100 ? Math.round(recordsPerSecond) : formatNumber(recordsPerSecond)
-  return [
-    `throughput: ${lowerBound === null ? '' : 'at least '}${rate} records/s`,
-    `limit: ${limit?.summary ?? 'not examined, because an existing cluster does not show its requests'}`,
-  ]
+export function serviceAnswer(report: Report, service: ServiceResult): Answer {
+  const { recordsPerSecond, lowerBound, limit } = service
+  const rate = `${lowerBound === null ? '' : 'at least '}${formatNumber(recordsPerSecond)}`
+  const summary =
+    limit?.summary ?? 'not examined, because an existing cluster does not show its requests'
+  return {
+    sentence: `The service handled ${rate} records/s, and the limit was ${summary}.`,
+    notes: limit === null ? [] : [limit.remedy],
+    chart: serviceChart(report, service),
+  }
 }
 
 export function serviceSections(
@@ -106,25 +86,24 @@ export function serviceSections(
 }
 
 /** The chart that shows the limit: the experiments, or else the rate by instances. */
-export function serviceChart({ cases }: Report, service: ServiceResult): string {
+function serviceChart({ cases }: Report, service: ServiceResult): string {
   const backlogs = cases.filter(isBacklog)
-  const rates = backlogs.map(({ sides }) => sides[0]!.summary.recordsPerSecond)
+  const series = seriesOf(backlogs, 'recordsPerSecond')
   const changes = service.limit === null ? [] : listChanges(service.limit)
   const showsScaling = changes.length === 0 || service.limit?.cause === 'idle-instances'
 
   if (backlogs.length > 1 && showsScaling) {
-    const labels = backlogs.map(({ settings }) => String(settings['instances']))
-    const series = [{ name: service.name, values: rates }]
-    return curveChart({ title: `${RATE_TITLE} by instances`, labels, series }, 'instances')
+    return barChart({ title: RATE_TITLE, labels: backlogs.map(({ name }) => name), series })
   }
 
   const exactly = (value: number): Spread => ({ median: value, min: value, max: value })
   return barChart({
     title: RATE_TITLE,
     labels: ['unchanged', ...changes.map(({ label }) => label)],
-    series: [
-      { name: service.name, values: [rates.at(-1), ...changes.map(({ rate }) => exactly(rate))] },
-    ],
+    series: series.map(({ name, values }) => ({
+      name,
+      values: [values.at(-1), ...changes.map(({ rate }) => exactly(rate))],
+    })),
   })
 }
 
@@ -197,6 +176,6 @@ function evidenceSection(
       shareRow("the service's CPU", limit.cpuShare),
       ...(isOwn ? [] : [shareRow('anything else', limit.unseenShare)]),
     ],
-    notes: [limit.remedy],
+    notes: [],
   }
 }

@@ -1,8 +1,8 @@
 // Static SVG charts that follow the viewer's colour scheme. Whiskers show the min and max.
 import { scaleLinear, scaleLog, scalePoint } from 'd3-scale'
 import { element, escapeMarkup } from '../../src/base/markup.ts'
-import { formatNumber } from './metrics.ts'
-import type { Spread } from './report.ts'
+import { formatNumber, type MetricName } from './metrics.ts'
+import type { CaseResult, Spread } from './report.ts'
 
 export const WIDTH = 720
 export const MARGIN = 16
@@ -54,6 +54,14 @@ export interface ChartData {
     /** By label. */
     readonly values: readonly (Spread | null | undefined)[]
   }[]
+}
+
+/** A series for each side, with a value for each case. */
+export function seriesOf(cases: readonly CaseResult[], metric: MetricName): ChartData['series'] {
+  return cases[0]!.sides.map(({ name }, index) => ({
+    name,
+    values: cases.map(({ sides }) => sides[index]?.summary[metric]),
+  }))
 }
 
 /** A standalone SVG of ratios with their ranges, and a line at 1. `legend` says what they compare. */

@@ -1,11 +1,12 @@
 import Table from 'cli-table3'
+import { answerOf } from './answer.ts'
 import type { Report } from './report.ts'
 import { headingLines, sections } from './sections.ts'
-import { answerLines, warningLines } from './service-report.ts'
+import { warningLines } from './warnings.ts'
 
 export function textReport(report: Report): string {
   const { details, overview } = sections(report)
-  const parts = [...details, ...overview].map(({ title, description, head, rows, notes }) => {
+  const parts = [...overview, ...details].map(({ title, description, head, rows, notes }) => {
     const table = new Table({
       head: [...head],
       colAligns: head.map((_, column) => (column === 0 ? 'left' : 'right')),
@@ -14,8 +15,10 @@ export function textReport(report: Report): string {
     table.push(...rows.map((row) => [...row]))
     return [title, description, table.toString(), ...notes].filter((line) => line !== '').join('\n')
   })
-  const { service } = report
-  const answer =
-    service === undefined ? [] : [...warningLines(service), answerLines(service).join('\n')]
-  return `${[headingLines(report).join('\n'), ...parts, ...answer].join('\n\n')}\n`
+  return `${[textAnswer(report), headingLines(report).join('\n'), ...parts].join('\n\n')}\n`
+}
+
+export function textAnswer(report: Report): string {
+  const { sentence, notes } = answerOf(report)
+  return [sentence, ...warningLines(report), ...notes].join('\n\n')
 }

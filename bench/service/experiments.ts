@@ -1,7 +1,15 @@
 // Finds out what a service waits for: it delays one kind of request, and sees whether the rate follows.
-import type { KafkaWait, Wait } from '../../failures/causes/index.ts'
+import {
+  apportion,
+  findLimit,
+  unseenShare,
+  type KafkaWait,
+  type SlowService,
+  type Wait,
+} from '../../failures/causes/index.ts'
 import type { Delay } from '../network/request-delays.ts'
-import type { Experiment } from '../report/report.ts'
+import { formatNumber } from '../report/metrics.ts'
+import type { Experiment, ServiceDiagnosis } from '../report/report.ts'
 import { REQUESTS, type Count } from './request-tally.ts'
 import type { Drain } from './service-load.ts'
 
@@ -10,6 +18,8 @@ const MIN_POSSIBLE_SHARE = 0.08
 const MAX_EXPERIMENTS = 5
 /** A smaller change is within the noise of one drain. */
 const MIN_SLOWDOWN = 1.2
+/** Estimates that add up to more than this many times the elapsed time are uncertain. */
+const MAX_ESTIMATED_TIME = 1.25
 const ADDED_MS = { min: 4, max: 2000 }
 
 const NAMES: Readonly<Record<KafkaWait, string>> = {
@@ -71,7 +81,8 @@ export function delayOf(kind: KafkaWait, addedMs: number): Delay {
 
 /**
  * If the service waits for these requests, its time per record grows in proportion to the delay. The
- * same proportion gives the part of its time that their usual duration takes.
+ * same proportion gives the part of its time that their usual duration takes. The experiment keeps
+ * an estimate above 1, for `describeUncertainty`.
  */
 export function conclude(
   suspect: Suspect,
@@ -80,10 +91,38 @@ export function conclude(
 ): { readonly wait: Wait; readonly experiment: Experiment } {
   const { kind, name, perRecord, meanMs, addedMs } = suspect
   const slowdown = usualRate / delayedRate
-  const share = slowdown < MIN_SLOWDOWN ? 0 : Math.min(1, ((slowdown - 1) * meanMs) / addedMs)
+  const share = slowdown >= MIN_SLOWDOWN ? ((slowdown - 1) * meanMs) / addedMs : 0
 
   return {
-    wait: { kind, name, perRecord, share },
+    wait: { kind, name, perRecord, share: Math.min(1, share) },
     experiment: { kind, name, perRecord, meanMs, addedMs, recordsPerSecond: delayedRate, share },
   }
+}
+
+/** Names the limit, and replaces the estimates with shares that add up to at most 100%. */
+export function diagnose(
+  service: SlowService,
+  experiments: readonly Experiment[],
+  spreadRecordsPerSecond: number | null,
+): ServiceDiagnosis {
+  const shown = apportion(service)
+  return {
+    ...findLimit(service),
+    experiments: experiments.map((each, index) => ({ ...each, ...shown.waits[index] })),
+    spreadRecordsPerSecond,
+    cpuShare: shown.cpuShare,
+    unseenShare: unseenShare(shown),
+  }
+}
+
+/** Returns a warning if the estimates have to be scaled down a lot to fit into 100%. */
+export function describeUncertainty(
+  estimates: readonly Pick<Experiment, 'share'>[],
+  cpuShare: number,
+): readonly string[] {
+  const total = estimates.reduce((sum, { share }) => sum + share, cpuShare)
+  if (total <= MAX_ESTIMATED_TIME) return []
+  return [
+    `The shares of the time are uncertain: their estimates added up to ${formatNumber(total)} times the elapsed time, and were scaled down`,
+  ]
 }

@@ -14,12 +14,13 @@ import { UNLIMITED, type LinkLimits } from '../network/link.ts'
 import { Network } from '../network/network.ts'
 import { formatNumber, latencyFigures, type MetricFigures } from '../report/metrics.ts'
 import { caseResult, type CaseResult, type Report, type BenchRun } from '../report/report.ts'
-import { listWarnings } from '../report/service-report.ts'
+import { listWarnings } from '../report/warnings.ts'
 import type { Drain, Paced } from './service-load.ts'
 import {
   measureService,
   medianOf,
   type Measurement,
+  type Observed,
   type PacedLoad,
 } from './service-measurement.ts'
 import { ServiceRuns, type RunHooks } from './service-runs.ts'
@@ -96,15 +97,16 @@ export async function runServiceBenchmark(
       return resultOf(pacedCases[index]!, sideRuns, paced.boundReason)
     }),
   ]
+  const report = session.report('service', cases, settings)
   const service = {
     name: scenario.name ?? SIDE,
     recordsPerSecond: medianOf(last.drains, (drain) => drain.recordsPerSecond),
     lowerBound: last.lowerBound,
     sinkIntervalMs: last.resolutionMs === 0 ? null : last.resolutionMs,
     limit: last.diagnosis,
-    warnings: listWarnings(links ?? [], last.databaseBypass),
+    warnings: [...listWarnings(report), ...last.warnings],
   }
-  return { ...session.report('service', cases, settings), service }
+  return { ...report, service }
 }
 
 function createEnvironment(
@@ -186,8 +188,8 @@ function resultOf(
   return boundReason === null ? result : { ...result, boundReason }
 }
 
-function toRun(window: Drain | Paced, more: MetricFigures): BenchRun {
-  const { records, elapsedMs, recordsPerSecond, usage, ownCpuMs } = window
+function toRun(window: Observed<Drain | Paced>, more: MetricFigures): BenchRun {
+  const { records, elapsedMs, recordsPerSecond, usage, ownCpuMs, machineLoad } = window
   const figures = {
     recordsPerSecond,
     serviceCpuPercent: (100 * usage.cpuMs) / elapsedMs,
@@ -195,5 +197,5 @@ function toRun(window: Drain | Paced, more: MetricFigures): BenchRun {
     generatorCpuPercent: (100 * ownCpuMs) / elapsedMs,
     ...more,
   }
-  return { figures, details: { elapsedMs, records: Math.round(records) } }
+  return { figures, details: { elapsedMs, records: Math.round(records) }, machineLoad }
 }

@@ -1,11 +1,5 @@
 // The steps of one run of a service: size the backlog, drain it, measure latency, and find the limit.
-import {
-  apportion,
-  findLimit,
-  unseenShare,
-  type SlowService,
-  type Wait,
-} from '../../failures/causes/index.ts'
+import type { SlowService, Wait } from '../../failures/causes/index.ts'
 import { groupsOf, type DrivenRun, type MemberReading } from '../../scenarios/chaos/internal.ts'
 import { MAX_RECORDS } from '../../scenarios/chaos/limits.ts'
 import type { Network } from '../network/network.ts'
@@ -13,8 +7,16 @@ import type { Delay } from '../network/request-delays.ts'
 import type { NetworkLimits } from '../network/shaping-proxy.ts'
 import { formatNumber } from '../report/metrics.ts'
 import { spreadOf, type ServiceDiagnosis, type Experiment } from '../report/report.ts'
+import { withMachineLoad, type MachineLoad } from '../support/machine-load.ts'
 import { Arrivals } from './arrivals.ts'
-import { conclude, delayOf, listSuspects, type Suspect } from './experiments.ts'
+import {
+  conclude,
+  delayOf,
+  describeUncertainty,
+  diagnose,
+  listSuspects,
+  type Suspect,
+} from './experiments.ts'
 import { RequestTally } from './request-tally.ts'
 import {
   RunEnded,
@@ -24,6 +26,7 @@ import {
   type Paced,
   type Window,
 } from './service-load.ts'
+import { usesOtherProcesses } from './service-usage.ts'
 
 /** The runner needs the rest of a run's IDs for its first and last inputs. */
 const RECORD_BUDGET = 0.9 * MAX_RECORDS
@@ -63,16 +66,19 @@ export interface MeasurementOptions {
   readonly progress: (line: string) => void
 }
 
-export type ProxiedDrain = Drain & { readonly proxyCpuMs: number }
+export type Observed<T extends Window> = T & {
+  readonly proxyCpuMs: number
+  readonly machineLoad: MachineLoad | undefined
+}
 
 export interface PacedRuns {
-  readonly runs: readonly Paced[]
+  readonly runs: readonly Observed<Paced>[]
   /** Why the latency may be lower than measured. */
   readonly boundReason: string | null
 }
 
 export interface Measurement {
-  readonly drains: readonly ProxiedDrain[]
+  readonly drains: readonly Observed<Drain>[]
   /** Why the service may be faster than measured. */
   readonly lowerBound: string | null
   /** By load. */
@@ -80,8 +86,8 @@ export interface Measurement {
   readonly diagnosis: ServiceDiagnosis | null
   /** The longest time between two reads of a sink, or 0. */
   readonly resolutionMs: number
-  /** Why the calls to the database could not be timed. */
-  readonly databaseBypass: string | null
+  /** Why the limit may be wrong. */
+  readonly warnings: readonly string[]
 }
 
 /** Resolves with null if the runner has found that the service loses records or stalls. */
@@ -106,6 +112,8 @@ class Steps {
   readonly #options: MeasurementOptions
   readonly #load: ServiceLoad
   readonly #maxSize: number
+  readonly #warnings: string[] = []
+  #usesOtherProcesses = true
 
   constructor(run: DrivenRun, options: MeasurementOptions, load: ServiceLoad) {
     this.#run = run
@@ -119,8 +127,9 @@ class Steps {
     await this.#awaitMembers()
     await this.#load.finishStart((count) => progress(`  Waiting for ${count} earlier inputs`))
     const { size, firstMs } = await this.#findSize()
+    this.#usesOtherProcesses = await usesOtherProcesses(this.#run)
 
-    const drains: ProxiedDrain[] = []
+    const drains: Observed<Drain>[] = []
     while (drains.length < runs) {
       drains.push(await this.#drain(size))
       progress(`  Backlog ${drains.length} of ${runs}: ${describeDrain(drains.at(-1)!)}`)
@@ -137,7 +146,10 @@ class Steps {
     const diagnosis = loads && proxy && (await this.#diagnose(drains, size, ownLimit))
     const { resolutionMs } = this.#load
     const { databaseBypass } = this.#run.session.outputs
-    return { drains, lowerBound, paced, diagnosis, resolutionMs, databaseBypass }
+    if (databaseBypass !== null) {
+      this.#warnings.push(`The database was not timed, because ${databaseBypass}`)
+    }
+    return { drains, lowerBound, paced, diagnosis, resolutionMs, warnings: this.#warnings }
   }
 
   /** The first outputs can come from one instance while the others are still starting. */
@@ -181,21 +193,25 @@ class Steps {
     }
   }
 
-  async #drain(size: number, options?: DrainOptions, delay?: Delay): Promise<ProxiedDrain> {
-    const { result, cpuMs } = await this.#onNetwork(() => this.#load.drain(size, options), delay)
-    return { ...result, proxyCpuMs: cpuMs }
+  #drain(size: number, options?: DrainOptions, delay?: Delay): Promise<Observed<Drain>> {
+    return this.#observe(() => this.#load.drain(size, options), delay)
   }
 
-  async #onNetwork<T>(
-    action: () => Promise<T>,
-    delay?: Delay,
-  ): Promise<{ readonly result: T; readonly cpuMs: number }> {
+  /** Runs `action` behind the network limits. */
+  async #observe<T extends Window>(action: () => Promise<T>, delay?: Delay): Promise<Observed<T>> {
     const { proxy } = this.#options
-    if (proxy === null) return { result: await action(), cpuMs: Number.NaN }
-    return proxy.network.withLimits({ ...proxy.limits, delay }, action)
+    const onNetwork = async (): Promise<{ readonly result: T; readonly cpuMs: number }> =>
+      proxy === null
+        ? { result: await action(), cpuMs: Number.NaN }
+        : proxy.network.withLimits({ ...proxy.limits, delay }, action)
+
+    const { result: proxied, machineLoad } = await withMachineLoad(onNetwork, {
+      usesOtherProcesses: this.#usesOtherProcesses,
+    })
+    return { ...proxied.result, proxyCpuMs: proxied.cpuMs, machineLoad }
   }
 
-  #findOwnLimit(drains: readonly ProxiedDrain[], size: number): string | null {
+  #findOwnLimit(drains: readonly Observed<Drain>[], size: number): string | null {
     if (medianOf(drains, (drain) => Number(drain.isInputLimited)) > 0) {
       return 'the generator, which could not build a backlog'
     }
@@ -227,9 +243,9 @@ class Steps {
     const allowed = (this.#maxSize * BUDGET.paced) / loads!.length
     const count = Math.round(Math.max(PACED.minRecords, Math.min(wanted, allowed)))
 
-    const results: Paced[] = []
+    const results: Observed<Paced>[] = []
     while (results.length < runs) {
-      results.push((await this.#onNetwork(() => this.#load.pace(rate, count))).result)
+      results.push(await this.#observe(() => this.#load.pace(rate, count)))
     }
 
     const latencyMs = medianOf(results, ({ latency }) => latency?.p99 ?? Number.NaN)
@@ -278,14 +294,8 @@ class Steps {
       rebalances: drains.reduce((sum, { requests }) => sum + requests!.rebalance.events, 0),
       repeatedShare: medianOf(drains, (drain) => drain.repeatedShare),
     }
-    const shown = apportion(service)
-    return {
-      ...findLimit(service),
-      experiments: experiments.map((each, index) => ({ ...each, ...shown.waits[index] })),
-      spreadRecordsPerSecond: spreadRate,
-      cpuShare: shown.cpuShare,
-      unseenShare: unseenShare(shown),
-    }
+    this.#warnings.push(...describeUncertainty(experiments, service.cpuShare))
+    return diagnose(service, experiments, spreadRate)
   }
 
   /** Returns the rate with the delay. Half a backlog then takes about as long as a whole one. */
@@ -322,7 +332,7 @@ class Steps {
     if (Number.isNaN(share) || share < SATURATED_SHARE / 2) return share
 
     const count = Math.ceil(Math.max(2, Math.min(rate / 4, this.#maxSize * BUDGET.paced)))
-    const { result } = await this.#onNetwork(() => this.#load.pace(rate / 4, count))
+    const result = await this.#observe(() => this.#load.pace(rate / 4, count))
     return shareOf(result) >= SPINNING_SHARE * share ? 0 : share
   }
 }

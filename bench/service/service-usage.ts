@@ -1,8 +1,9 @@
 // The CPU time and memory of a service's instances, with their child processes on Linux.
 import { readdirSync } from 'node:fs'
+import type { DrivenRun } from '../../scenarios/chaos/internal.ts'
 import { attempt } from '../../src/base/attempt.ts'
 import { contentOf } from '../../src/real/data-directory.ts'
-import { findGroupMembers } from '../../src/real/linux-processes.ts'
+import { findGroupMembers, readResources, type Resources } from '../../src/real/linux-processes.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
 
 const NANOS_PER_MS = 1e6
@@ -58,6 +59,22 @@ export function usageBetween(before: UsageSample, after: UsageSample, instances:
   )
   const singles = threads.map(({ runMs, queuedMs }) => runMs + Math.min(queuedMs, 4 * runMs))
   return { ...used, busyMs: Math.max(...totals, ...singles) }
+}
+
+/** Whether a process that the benchmark did not start, such as a database, may work for the service. */
+export async function usesOtherProcesses({ session }: DrivenRun): Promise<boolean> {
+  const { proxies, databaseBypass } = session.outputs
+  if (proxies.size > 0 || databaseBypass !== null) return true
+
+  const resourcesOf = (roots: readonly number[]): Promise<Resources> =>
+    readResources(findGroupMembers(roots).map(({ pid }) => pid))
+  const all = await resourcesOf([process.pid])
+  const service = await resourcesOf(session.app.listProcesses?.() ?? [process.pid])
+  // A command without a connection has started a container.
+  return (
+    service.peerPorts.length === 0 ||
+    all.peerPorts.some((port) => !all.listeningPorts.includes(port))
+  )
 }
 
 function readThreads(pid: number, instance: number): readonly (readonly [string, Thread])[] {

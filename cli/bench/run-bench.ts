@@ -7,10 +7,9 @@ import { runLoadBenchmark } from '../../bench/cluster/load-benchmark.ts'
 import type { LoadBenchmark } from '../../bench/cluster/load-case.ts'
 import { BenchSession, type SessionOptions } from '../../bench/cluster/session.ts'
 import { runStartupBenchmark } from '../../bench/cluster/startup-benchmark.ts'
-import { describeVerdict } from '../../bench/report/baseline-section.ts'
 import { htmlReport } from '../../bench/report/html-report.ts'
 import type { Report } from '../../bench/report/report.ts'
-import { textReport } from '../../bench/report/text-report.ts'
+import { textAnswer, textReport } from '../../bench/report/text-report.ts'
 import type { Properties } from '../../src/client/index.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { readCommandConfig } from '../command-config.ts'
@@ -125,9 +124,8 @@ export async function runBenchmark(
       flags.json === true ? `${JSON.stringify(report, null, 2)}\n` : textReport(report),
     )
     if (flags.html !== undefined) writePage(flags.html, htmlReport(report))
-    if (report.baseline === undefined) return
-    if (flags.json === true) progress(describeVerdict(report.baseline))
-    process.exitCode = EXIT_CODES[report.baseline.verdict]
+    if (flags.json === true) progress(textAnswer(report))
+    if (report.baseline !== undefined) process.exitCode = EXIT_CODES[report.baseline.verdict]
   } catch (error) {
     if (!signal.aborted) throw error
     progress('Interrupted')

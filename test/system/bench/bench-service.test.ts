@@ -48,8 +48,8 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
     expect({ code, stderr }).toMatchObject({ code: 0 })
     expect(stderr).toContain('Backlog 1 of 1')
     expect(stdout).toContain('client RTT 60 ms')
-    expect(stdout).toMatch(/throughput: [^\n]*records\/s\nlimit: an awaited send per record .*\n$/)
-    expect(readFileSync(page, 'utf8')).toMatch(/limit: an awaited send[^]*?<svg[^]*?<table/)
+    expect(stdout).toMatch(/^The service handled .* the limit was an awaited send per record/)
+    expect(readFileSync(page, 'utf8')).toMatch(/limit was an awaited send[^]*?<svg[^]*?<table/)
   })
 
   it('tells an awaited commit from a send that is not awaited', async ({ expect }) => {
@@ -63,6 +63,8 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
 
     expect(service!.limit!.cause).toBe('commit-per-record')
     expect(service!.recordsPerSecond).toBeLessThan(1000 / 50)
+    const { machineLoad } = cases[0]!.sides[0]!.runs[0]!
+    expect(typeof machineLoad?.otherMs).toBe(process.platform === 'linux' ? 'number' : 'undefined')
     expect(cases[1]!.sides[0]!.summary.endToEndP50Ms!.median).toBeGreaterThanOrEqual(60)
 
     // A fixed rate is that of the inputs, however long their outputs take.
@@ -97,7 +99,7 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
 
     const proxy = `--proxy API_URL=http://127.0.0.1:${(api.address() as AddressInfo).port}/`
     const { stdout } = await bench(`${TOPICS} --no-baseline --rate 8 ${proxy}`, ...callsEach)
-    expect(stdout).toMatch(/API_URL delayed by [^]*\nlimit: the dependency API_URL/)
+    expect(stdout).toMatch(/limit was the dependency API_URL[^]*API_URL delayed by /)
   })
 
   it('learns a service from one record, and says that SQLite is not timed', async ({ expect }) => {
@@ -117,7 +119,9 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
 
     expect({ code, stderr }).toMatchObject({ code: 0 })
     expect(stderr).toContain('1 row in table "orders"')
-    expect(stdout).toMatch(/WARNING: The database was not timed, because SQLite.*\n\nthroughput/)
+    expect(stdout).toMatch(
+      /^The service .*(\n\nWARNING.*)*The database was not timed, because SQLite/,
+    )
   })
 
   it('has a case for each number of instances, and finds an idle one', async ({ expect }) => {
@@ -186,7 +190,7 @@ describe('kafkette bench service', { timeout: 180_000 }, () => {
 
     await k.admin.deleteTopics(['invoices'])
     const { stdout } = await bench(options, ...SENDS_EACH)
-    expect(stdout).toMatch(/throughput: .*\nlimit: not examined/)
+    expect(stdout).toMatch(/^The service handled .* the limit was not examined/)
     expect(await listTopics()).toEqual([])
   })
 

@@ -59,6 +59,7 @@ describe('with its own cluster', () => {
     ])
     const { runs, summary } = cases[1]!.sides[0]!
     expect(runs).toHaveLength(2)
+    expect('machineLoad' in runs[0]!).toBe(process.platform === 'linux')
     const { details, figures, verification } = runs[0]!
     expect(details!['records']! * 1024).toBeLessThanOrEqual(2 ** 20)
     expect(verification!.readBackRecords).toBe(details!['records'])

@@ -6,6 +6,7 @@ import { BenchBaseline, type BaselineOptions } from '../../../../bench/baseline/
 import { simulateVerdicts } from '../../../../tools/simulated-verdicts.ts'
 import { studentT } from '../../../../bench/baseline/student-t.ts'
 import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
+import { htmlReport } from '../../../../bench/report/html-report.ts'
 import { textReport } from '../../../../bench/report/text-report.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-baseline-'))
@@ -86,8 +87,8 @@ it.each([
   const baseline = compare(reportOf(), report)
   expect(baseline.verdict).toBe(verdict)
   const text = textReport({ ...report, baseline })
-  expect(text).toMatch(new RegExp(`^${verdict}`, 'im'))
-  expect(text).not.toMatch(/NaN|∞/)
+  expect(text).toMatch(new RegExp(`^${verdict}`, 'i'))
+  expect(text + htmlReport({ ...report, baseline })).not.toMatch(/NaN|∞|Infinity/)
 })
 
 it('rarely raises a false alarm or passes a loss of 25%, however noisy the runs are', () => {

@@ -1,32 +1,11 @@
 import { expect, it } from 'vitest'
 import { reportCharts } from '../../../../bench/report/charts.ts'
 import { htmlReport } from '../../../../bench/report/html-report.ts'
-import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
+import { caseResult } from '../../../../bench/report/report.ts'
 import { textReport } from '../../../../bench/report/text-report.ts'
-
-function side(name: string, rates: readonly number[], latencyP99Ms: number) {
-  const figures = { latencyP99Ms, brokerRssMib: Number.NaN, generatorCpuPercent: 99 }
-  const runs = rates.map((mbPerSecond) => ({ figures: { mbPerSecond, ...figures } }))
-  return { name, runs, warmUp: { loadedMs: 2000, isPlateau: false, mbPerSecond: [1, 2] } }
-}
+import { reportOf, side } from './reports.ts'
 
 const SIDES = [side('ours', [100, 400, 300], 2), side('theirs', [100, 100, 200], 8)]
-
-/** Returns the report as it is after saving it as JSON. */
-function reportOf(cases: readonly CaseResult[]): Report {
-  const environment = {
-    cpu: 'cpu',
-    cores: 2,
-    memoryBytes: 1,
-    os: 'os',
-    node: '24',
-    kafkette: '1',
-    java: null,
-  }
-  const settings = { runs: 3, bootstrapServer: null, brokerProperties: {} }
-  const report = { format: 1, benchmark: 'throughput', startedAt: '', environment, settings, cases }
-  return JSON.parse(JSON.stringify(report)) as Report
-}
 
 it('pairs the runs, and orients every ratio so that above 1 is better', () => {
   expect(caseResult({ name: 'produce', settings: {} }, SIDES).ratios).toEqual({
@@ -53,9 +32,7 @@ it('draws a curve for a list of values, and bars for the other cases', () => {
   expect(charts.map(({ title }) => title)).toEqual([
     'latency p99 against throughput, by partitions',
     'throughput (MB/s)',
-    'throughput ratio',
     'latency p99 (ms)',
-    'latency p99 ratio',
     'throughput (MB/s) by partitions',
     'latency p99 (ms) by partitions',
   ])
@@ -94,6 +71,17 @@ it('warns of a link that differs from its limits', () => {
   })
   expect(good).toContain('measured RTT 10.2 ms, 990 Mbit/s\n')
   expect(slow).toContain('500 Mbit/s; warning')
+})
+
+it('shows the rate of a case in one chart and one table, apart from the folded details', () => {
+  const cases = [1, 10].map((partitions) =>
+    caseResult({ name: `p${partitions}`, sweeps: ['partitions'], settings: { partitions } }, [
+      side('ours', [partitions * 777], 1),
+    ]),
+  )
+  const [open] = htmlReport(reportOf(cases)).split('<details>')
+
+  expect(open!.match(/>777</g)).toHaveLength(2)
 })
 
 it('writes a page that loads nothing and treats names as text', () => {

@@ -1,8 +1,28 @@
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { htmlReport } from '../../../../bench/report/html-report.ts'
 import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
-import { listWarnings, serviceSections } from '../../../../bench/report/service-report.ts'
+import { serviceSections } from '../../../../bench/report/service-report.ts'
 import { textReport } from '../../../../bench/report/text-report.ts'
+import { conclude, diagnose } from '../../../../bench/service/experiments.ts'
+import { reportOf } from './reports.ts'
+
+const RELAY = {
+  name: 'relay',
+  recordsPerSecond: 1000,
+  lowerBound: null,
+  sinkIntervalMs: null,
+  limit: null,
+}
+const PLAIN = {
+  ownLimit: null,
+  blindSpot: null,
+  members: 1,
+  idleMembers: 0,
+  hotShare: 1,
+  spreadGain: 1,
+  rebalances: 0,
+  repeatedShare: 0,
+}
 
 function caseOf(name: string, settings: Record<string, number>) {
   return caseResult({ name, settings }, [
@@ -13,13 +33,7 @@ function caseOf(name: string, settings: Record<string, number>) {
 /** The notes on the latency of a service that drains 1,000 records per second. */
 function latencyNotes(paced: readonly CaseResult[], lowerBound: string | null = null) {
   const cases = [caseOf('backlog', {}), ...paced]
-  const service = {
-    name: 'relay',
-    recordsPerSecond: 1000,
-    lowerBound,
-    sinkIntervalMs: null,
-    limit: null,
-  }
+  const service = { ...RELAY, lowerBound }
 
   return serviceSections({ cases } as unknown as Report, service)[1]!.notes
 }
@@ -42,25 +56,45 @@ it('says that a rate exceeds the capacity only if the capacity is known', () => 
   expect(latencyNotes(paced, 'the generator')).toEqual([])
 })
 
-it('warns next to the answer of an overloaded machine, and of a database that was not timed', () => {
-  const link = {
-    link: 'client',
-    rttMs: 2,
-    bitsPerSecond: null,
-    measuredBitsPerSecond: null,
-  } as const
-  const warnings = listWarnings([{ ...link, measuredRttMs: 6 }], 'it is SQLite')
-  const report = {
-    startedAt: '',
-    environment: { memoryBytes: 1, java: null },
-    settings: { runs: 1, brokerProperties: {} },
-    cases: [caseOf('backlog', {})],
-    service: { name: 'relay', recordsPerSecond: 1, sinkIntervalMs: null, limit: null, warnings },
-  } as unknown as Report
+it('opens with the rate and the limit, and then the warnings', () => {
+  const service = { ...RELAY, lowerBound: 'the generator', warnings: ['It is SQLite'] }
 
-  expect(textReport(report)).toMatch(
-    /\nWARNING: .*overloaded.*\n\nWARNING: The database was not timed, because it is SQLite\n\nthroughput/,
+  expect(textReport({ ...reportOf([caseOf('backlog', {})]), service })).toMatch(
+    /^The service handled at least 1,000 records\/s, and the limit was not examined.*\.\n\nWARNING: It is SQLite\.\n/,
   )
-  expect(htmlReport(report)).toMatch(/<\/h1>\n<p class="warning">WARNING: .*overloaded/)
-  expect(listWarnings([{ ...link, measuredRttMs: 2.1 }], null)).toEqual([])
+})
+
+it('prints shares that add up to at most 100%, whatever the experiments have measured', () => {
+  const between = (min: number, max: number) => fc.double({ min, max, noNaN: true })
+  const trial = fc.record({
+    kind: fc.constantFrom('send', 'commit', 'transaction', 'dependency'),
+    meanMs: between(0.1, 50),
+    // A drain without outputs has no rate.
+    rate: fc.oneof(between(200, 1200), fc.constantFrom(0, Number.NaN)),
+  })
+
+  fc.assert(
+    fc.property(fc.array(trial, { maxLength: 5 }), between(0, 1), (trials, cpuShare) => {
+      const results = trials.map(({ rate, ...rest }) =>
+        conclude({ ...rest, name: 'request', perRecord: 1, addedMs: 100 }, 1000, rate),
+      )
+      const estimates = results.map(({ experiment }) => experiment)
+      const service = { ...PLAIN, cpuShare, waits: results.map(({ wait }) => wait) }
+      const limit = diagnose(service, estimates, null)
+      const [sentence, ...rest] = textReport({
+        ...reportOf([caseOf('backlog', {})]),
+        service: { ...RELAY, limit },
+      }).split('\n')
+
+      const table = rest
+        .join()
+        .match(/\S+(?=% │)/g)!
+        .map(Number)
+      expect(table).toHaveLength(trials.length + 2)
+      expect(Math.min(...table)).toBeGreaterThanOrEqual(0)
+      expect(table.reduce((sum, percent) => sum + percent)).toBeLessThanOrEqual(100)
+      expect(Number(/(\w+)%/.exec(sentence!)?.[1] ?? 0)).toBeLessThanOrEqual(100)
+    }),
+    { numRuns: 300 },
+  )
 })

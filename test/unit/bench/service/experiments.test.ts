@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest'
-import { conclude, listSuspects } from '../../../../bench/service/experiments.ts'
+import {
+  conclude,
+  describeUncertainty,
+  listSuspects,
+} from '../../../../bench/service/experiments.ts'
 import type { Drain } from '../../../../bench/service/service-load.ts'
 
 const NONE = { events: 0, requests: 0, waitedMs: 0 }
@@ -39,3 +43,15 @@ it.each([
 ])('finds the share of a 2 ms request in a service that %s', (_name, usualMs, delayedMs, share) => {
   expect(conclude(SEND, 1000 / usualMs, 1000 / delayedMs).wait.share).toBeCloseTo(share)
 })
+
+it.each([
+  [12, 0.08, []],
+  [12, 0.5, [expect.stringContaining('uncertain: their estimates added up to 1.5 times')]],
+  [22, 0, [expect.stringContaining('added up to 2 times')]],
+])(
+  'doubts %d ms per delayed record and a CPU share of %d only if they are far too much',
+  (delayedMs, cpuShare, warnings) => {
+    const { experiment } = conclude(SEND, 1000 / 2, 1000 / delayedMs)
+    expect(describeUncertainty([experiment], cpuShare)).toEqual(warnings)
+  },
+)
