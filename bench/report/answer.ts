@@ -87,7 +87,7 @@ function describeFigure(cases: readonly CaseResult[], metric: Subject): string {
   const range = `from ${amount(lowest)} (${lowest.label}) to ${amount(highest)} (${highest.label})`
   if (runs.length === 1) return `In one run of each case, the ${subject} ranged ${range}.`
   const doubt = lowest.max >= highest.min ? ', but the runs of these two cases overlap' : ''
-  return `The median ${subject} ranged ${range}${doubt}.`
+  return `The ${subject} ranged ${range}${doubt}.`
 }
 
 function describeRatio(result: CaseResult, metric: Subject, isOneOfMany: boolean): string {
@@ -116,10 +116,10 @@ function describeRatios(cases: readonly CaseResult[], metric: Subject): string {
     const reason = sides[0]!.runs.length === 1 ? 'a single pair of runs for each of ' : ''
     return `The ${SUBJECTS[metric]} shows no winner between ${ours} and ${theirs} in ${reason}${cases.length} cases, with ${range}.`
   }
-  return (
-    `The ${SUBJECTS[metric]} of ${ours} was better than that of ${theirs} in ${count('better')} of ${cases.length} cases, ` +
-    `worse in ${count('worse')} and undecided in ${count(null)}, with median ${range}.`
-  )
+
+  const worse = count('worse') === 0 ? '' : ` and worse in ${count('worse')}`
+  const open = count(null) === 0 ? '' : ` (${count(null)} had no winner)`
+  return `The ${SUBJECTS[metric]} of ${ours} was better than that of ${theirs} in ${count('better')} of ${cases.length} cases${worse}${open}, with median ${range}.`
 }
 
 /** A side wins only with several pairs, whose ratios, as printed, are all on its side of 1. */

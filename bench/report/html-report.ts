@@ -30,7 +30,8 @@ footer { margin-top: 2rem }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums }
 th, td { padding: .25rem .75rem; border-bottom: 1px solid var(--grid); text-align: right; white-space: pre }
 th { white-space: pre-line; vertical-align: bottom }
-th:first-child, td:first-child { padding-left: 0; text-align: left }`
+th:first-child, td:first-child { padding-left: 0; text-align: left; white-space: normal }
+td:first-child { min-width: 9rem }`
 
 /** One page without scripts or external resources. */
 export function htmlReport(report: Report): string {
@@ -70,7 +71,7 @@ function chartsMarkup(charts: readonly Chart[]): string {
 }
 
 function detailsMarkup(details: readonly ReportSection[]): string {
-  const summary = textElement('summary', 'All figures of each case')
+  const summary = textElement('summary', 'Details of each case')
   return element('details', {}, summary, ...details.map(sectionMarkup))
 }
 

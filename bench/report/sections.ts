@@ -1,7 +1,14 @@
 // The text of a report, which the terminal and the HTML page share.
 import { formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
 import { baselineSection } from './baseline-section.ts'
-import { formatNumber, KEY_METRICS, METRIC_NAMES, METRICS, metricTitle } from './metrics.ts'
+import {
+  formatNumber,
+  KEY_METRICS,
+  METRIC_NAMES,
+  METRICS,
+  metricTitle,
+  type MetricName,
+} from './metrics.ts'
 import {
   sweepGroups,
   type CaseResult,
@@ -18,13 +25,7 @@ const SHARE = 'share of the bare loop'
 const MIN_COMPRESSION_RATIO = 1.05
 /** Followers that received less than this share of the records have fallen behind. */
 const REPLICATED_SHARE = 0.8
-const SWEEP_METRICS = [
-  'recordsPerSecond',
-  'mbPerSecond',
-  'latencyP50Ms',
-  'latencyP99Ms',
-  'endToEndP99Ms',
-] as const
+const SWEEP_LATENCIES = ['latencyP50Ms', 'latencyP99Ms', 'endToEndP99Ms'] as const
 
 export function headingLines({ environment, settings, cases }: Report): readonly string[] {
   const { cpu, cores, memoryBytes, os, node, kafkette, java } = environment
@@ -41,7 +42,7 @@ export function headingLines({ environment, settings, cases }: Report): readonly
   ]
 }
 
-/** `overview` has a row for each case, and `details` has all figures of each case. */
+/** `overview` has a row for each case, and `details` has a table for each. */
 export function sections(report: Report): Record<'details' | 'overview', readonly ReportSection[]> {
   const { cases, baseline, service } = report
   const verdict = baseline === undefined ? [] : [baselineSection(baseline)]
@@ -49,19 +50,22 @@ export function sections(report: Report): Record<'details' | 'overview', readonl
     return { details: [], overview: [...verdict, ...serviceSections(report, service)] }
   }
 
-  const details = cases.map(caseSection)
-  if (cases.length === 1) return { details: [], overview: [...verdict, ...details] }
+  if (cases.length === 1) return { details: [], overview: [...verdict, caseSection(cases[0]!)] }
 
   const single = cases.filter(({ sweeps = [] }) => sweeps.length === 0)
   const summary = single.length === 0 ? [] : [summarySection(single)]
   const sweeps = [...sweepGroups(cases)].map(([group, own]) => sweepSection(group, own))
+  // The summary has the throughput in full.
+  const details = cases.map((each) =>
+    caseSection(each, single.includes(each) ? 'mbPerSecond' : undefined),
+  )
   return { details, overview: [...verdict, ...summary, ...sweeps] }
 }
 
-function caseSection(result: CaseResult): ReportSection {
+function caseSection(result: CaseResult, omitted?: MetricName): ReportSection {
   const { name, settings, ratios, bareLoop } = result
   const sides = bareLoop === undefined ? result.sides : [...result.sides, bareLoop]
-  const metrics = METRIC_NAMES.filter((metric) => metric in sides[0]!.summary)
+  const metrics = METRIC_NAMES.filter((metric) => metric !== omitted && metric in sides[0]!.summary)
   const rows = metrics.map((metric) => [
     metricTitle(metric),
     ...sides.map(({ summary }) => formatSpread(summary[metric])),
@@ -120,7 +124,11 @@ function summarySection(cases: readonly CaseResult[]): ReportSection {
 /** A row for each case and side of a sweep. */
 function sweepSection(group: string, cases: readonly CaseResult[]): ReportSection {
   const { sweeps = [], sides } = cases[0]!
-  const metrics = SWEEP_METRICS.filter((name) => cases.some((each) => each.sides[0]!.summary[name]))
+  const isPaced = cases.some(({ settings }) => typeof settings['rate'] === 'number')
+  const rate: MetricName = isPaced ? 'recordsPerSecond' : 'mbPerSecond'
+  const metrics = [rate, ...SWEEP_LATENCIES].filter((name) =>
+    cases.some((each) => each.sides[0]!.summary[name]),
+  )
   const rows = sides.flatMap(({ name }, index) =>
     cases.map(({ settings, sides: { [index]: side } }) => [
       ...(sides.length > 1 ? [name] : []),

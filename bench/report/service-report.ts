@@ -1,13 +1,13 @@
 // The parts of a report that only the benchmark of a service has.
 import { formatNumber, METRICS, metricTitle, type MetricName } from './metrics.ts'
-import type {
-  Answer,
-  CaseResult,
-  ServiceDiagnosis,
-  Report,
-  ReportSection,
-  ServiceResult,
-  Spread,
+import {
+  spreadOf,
+  type Answer,
+  type CaseResult,
+  type Report,
+  type ReportSection,
+  type ServiceDiagnosis,
+  type ServiceResult,
 } from './report.ts'
 import { describeLink, describeSettings, formatSpread } from './section-text.ts'
 import { barChart, seriesOf } from './svg-charts.ts'
@@ -96,13 +96,12 @@ function serviceChart({ cases }: Report, service: ServiceResult): string {
     return barChart({ title: RATE_TITLE, labels: backlogs.map(({ name }) => name), series })
   }
 
-  const exactly = (value: number): Spread => ({ median: value, min: value, max: value })
   return barChart({
     title: RATE_TITLE,
     labels: ['unchanged', ...changes.map(({ label }) => label)],
     series: series.map(({ name, values }) => ({
       name,
-      values: [values.at(-1), ...changes.map(({ rate }) => exactly(rate))],
+      values: [values.at(-1), ...changes.map(({ rate }) => spreadOf([rate]))],
     })),
   })
 }

@@ -17,7 +17,7 @@ export function listWarnings({ benchmark, settings, cases }: Report): readonly s
   const rising = cases
     .flatMap(({ sides, bareLoop }) => [...sides, bareLoop])
     .flatMap((side) => (side?.warmUp?.isPlateau === false ? side.name : []))
-  const offLink = cases.filter(({ links = [] }) => !links.every(isAccurate))
+  const links = cases.flatMap((each) => each.links ?? [])
   const behind = cases.filter((each) => each.sides.some((side) => missesRate(each.settings, side)))
 
   return [
@@ -27,8 +27,8 @@ export function listWarnings({ benchmark, settings, cases }: Report): readonly s
       `The warm-up of ${[...new Set(rising)].join(' and ')} reached no plateau, so later runs may be faster. Raise --max-warm-up`,
     settings.maxWarmUpMs === 0 &&
       'There was no warm-up, so later runs may be faster. Leave out --warm-up 0',
-    offLink.length > 0 &&
-      `This machine did not reproduce the configured link${during(offLink)}, so the figures are unreliable`,
+    !links.every(isAccurate) &&
+      'This machine did not reproduce a configured link, so the figures are unreliable',
     // A service has its own notes on rates.
     benchmark !== 'service' &&
       behind.length > 0 &&

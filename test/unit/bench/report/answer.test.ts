@@ -35,7 +35,7 @@ it.each([
       [8, 10],
       [1, 3],
     ],
-    'The median throughput of A ranged from 2 MB/s (b) to 9 MB/s (a).',
+    'The throughput of A ranged from 2 MB/s (b) to 9 MB/s (a).',
   ],
   [
     [
@@ -66,7 +66,7 @@ it.each([
       [50, 50],
       [90, 130],
     ],
-    'in 1 of 3 cases, worse in 1 and undecided in 1, with median ratios from 0.5 to 2.',
+    'in 1 of 3 cases and worse in 1 (1 had no winner), with median ratios from 0.5 to 2.',
   ],
 ])('compares the rates %j with 100', (rates, sentence) => {
   expect(answerOf(reportOf(casesOf(rates, true))).sentence).toContain(sentence)

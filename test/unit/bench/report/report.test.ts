@@ -51,7 +51,7 @@ it('shows a sweep as latency against throughput, with a line per side and other 
   const { svg } = reportCharts(reportOf(cases))[0]!
   expect(svg.match(/<polyline/g)).toHaveLength(4)
   expect(svg).toContain('theirs, acks all, 1000: throughput (MB/s) 1,000, latency p99 (ms) 7')
-  expect(textReport(reportOf(cases))).toMatch(/theirs +│ +all │ +\* 1000 │ +500 │ +1,000 │ +7 │/)
+  expect(textReport(reportOf(cases))).toMatch(/theirs +│ +all │ +\* 1000 │ +500 │ +7 │/)
 })
 
 it("gives each side's share of the bare loop, per round", () => {
@@ -73,15 +73,13 @@ it('warns of a link that differs from its limits', () => {
   expect(slow).toContain('500 Mbit/s; warning')
 })
 
-it('shows the rate of a case in one chart and one table, apart from the folded details', () => {
-  const cases = [1, 10].map((partitions) =>
-    caseResult({ name: `p${partitions}`, sweeps: ['partitions'], settings: { partitions } }, [
-      side('ours', [partitions * 777], 1),
-    ]),
+it('shows the throughput of a case in one table, and on the page also in one chart', () => {
+  const report = reportOf(
+    [1, 777, 999].map((rate) => caseResult({ name: 'p', settings: {} }, [side('ours', [rate])])),
   )
-  const [open] = htmlReport(reportOf(cases)).split('<details>')
 
-  expect(open!.match(/>777</g)).toHaveLength(2)
+  expect(textReport(report).match(/777/g)).toHaveLength(1)
+  expect(htmlReport(report).match(/>777</g)).toHaveLength(2)
 })
 
 it('writes a page that loads nothing and treats names as text', () => {
