@@ -64,7 +64,7 @@ it('opens with the rate and the limit, and then the warnings', () => {
   )
 })
 
-it('prints shares that add up to at most 100%, whatever the experiments have measured', () => {
+it('prints shares that add up to at most 100%, whatever the experiments have measured', async () => {
   const between = (min: number, max: number) => fc.double({ min, max, noNaN: true })
   const trial = fc.record({
     kind: fc.constantFrom('send', 'commit', 'transaction', 'dependency'),
@@ -73,7 +73,7 @@ it('prints shares that add up to at most 100%, whatever the experiments have mea
     rate: fc.oneof(between(200, 1200), fc.constantFrom(0, Number.NaN)),
   })
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(trial, { maxLength: 5 }), between(0, 1), (trials, cpuShare) => {
       const results = trials.map(({ rate, ...rest }) =>
         conclude({ ...rest, name: 'request', perRecord: 1, addedMs: 100 }, 1000, rate),
