@@ -1,128 +1,137 @@
 // Measures the cost of a test cluster: startup, a test, reset, fork and memory. Each figure comes from
 // new processes that load the built package.
 //
-//   npm run bench -- fixture [REPEATS] [BASELINE] [--startup] [--tests] [--trace] [--package DIR]
-//
-// BASELINE is the directory of another built checkout. Its runs alternate with ours, and the ratio
-// is the median of the ratios of consecutive runs, which cancels changes in the machine's load.
-// --startup measures only the first two rows, and --tests the first three. --trace turns traces
-// on, except in the baseline. --package measures an installed package instead of this checkout.
+// The baseline is the directory of another built checkout. Its processes alternate with ours, and
+// the ratio is the median of its figure divided by ours in each pair, which cancels changes in the
+// machine's load. There is no warm-up, because a test file pays for a new process.
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { parseArgs } from 'node:util'
-import { buildPackage } from './support/contenders.ts'
-import { median, rounded, type NamedFigures } from './support/figures.ts'
-import type { Cost } from './support/fixture-once.ts'
+import { Command } from 'commander'
 import { removeTree } from '../src/real/remove-files.ts'
+import { buildPackage } from './support/contenders.ts'
+import type { NamedFigures } from './support/figures.ts'
+import type { Cost } from './support/fixture-once.ts'
+import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
 import { positiveInteger } from './support/options.ts'
+import { inTurn } from './support/pairs.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 const ONCE = join(import.meta.dirname, 'support/fixture-once.ts')
 /** Only these tasks get `--expose-gc`, because any V8 flag slows down Node's own startup. */
 const MEMORY_TASKS = new Set(['bare', 'idle', 'inTurn'])
-/** The number of processes for each figure that is sampled repeatedly within a process. */
+/** The number of processes for memory, and for each figure that a process samples repeatedly. */
 const ROUNDS = 4
+const CONCURRENT_CLUSTERS = 20
 
-const { values, positionals } = parseArgs({
-  args: process.argv.slice(3),
-  options: {
-    startup: { type: 'boolean', default: false },
-    tests: { type: 'boolean', default: false },
-    trace: { type: 'boolean', default: false },
-    package: { type: 'string' },
-  },
-  allowPositionals: true,
-})
-const [repeatsText = '20', baseline] = positionals
-const repeats = positiveInteger(repeatsText)
+interface Options {
+  readonly startup?: true
+  readonly tests?: true
+  readonly trace?: true
+  readonly package?: string
+  readonly json?: true
+}
 
 interface Subject {
   readonly root: string
   readonly hasTraces: boolean
 }
 
-if (values.package === undefined) buildPackage()
-const measured: Subject = { root: resolve(values.package ?? ROOT), hasTraces: values.trace }
-const packages =
-  baseline === undefined ? [measured] : [measured, { root: resolve(baseline), hasTraces: false }]
-for (const { root } of packages) {
-  if (!existsSync(join(root, 'dist'))) throw new Error(`Run "npm run build" in ${root} first`)
+const program = new Command('npm run bench fixture --')
+  .argument('[repeats]', 'samples of each startup, and in each other process', positiveInteger, 20)
+  .argument('[baseline]', 'another built checkout to compare with')
+  .option('--startup', 'measure only the startup')
+  .option('--tests', 'measure only the startup and a passing test')
+  .option('--trace', 'turn traces on, except in the baseline')
+  .option('--package <directory>', 'measure an installed package instead of this checkout')
+  .addOption(jsonOption())
+  .parse(process.argv.slice(3), { from: 'user' })
+const options = program.opts<Options>()
+const [repeats, baseline] = program.processedArgs as [number, string | undefined]
+
+if (options.package === undefined) buildPackage()
+const ours: Subject = { root: resolve(options.package ?? ROOT), hasTraces: options.trace === true }
+const subjects =
+  baseline === undefined ? [ours] : [ours, { root: resolve(baseline), hasTraces: false }]
+for (const { root } of subjects) {
+  if (!existsSync(join(root, 'dist'))) program.error(`Run "npm run build" in ${root} first`)
 }
 
-// The `cold` task exits without stopping its cluster, so only `whole` writes the code cache.
-for (const { root } of packages) {
-  removeTree(join(root, 'node_modules/.cache/kafkette'))
+const measurements = measureStartup()
+if (!options.startup) measurements.push(...time('test', 'a passing test with kafkajs', repeats))
+if (!options.startup && !options.tests) {
+  measurements.push(
+    ...time('second', 'another cluster in the same process', ROUNDS),
+    ...time('reset', 'k.reset() after using a new topic', ROUNDS),
+    ...time('renew', 'k.reset() after using an initial topic', ROUNDS),
+    ...time('fork', 'k.fork() with 100,000 records', ROUNDS),
+    ...measureResources(),
+  )
 }
-const firstStart = measure('cold', repeats)
-for (const subject of packages) run('whole', subject)
-const startup = {
-  'startup, first after installation': firstStart,
-  'startup, warm code cache': measure('cold', repeats),
-  ...(!values.startup && { 'a passing test with kafkajs': measure('test', repeats) }),
-}
-if (values.startup || values.tests) {
-  console.table(startup)
-} else {
-  console.table({
-    ...startup,
-    'another cluster in the same process': measure('second', ROUNDS),
-    'k.reset() after using a new topic': measure('reset', ROUNDS),
-    'k.reset() after using an initial topic': measure('renew', ROUNDS),
-    'k.fork() with 100,000 records': measure('fork', ROUNDS),
-  })
-  console.table(measureResources())
+printMeasurements(measurements, options.json)
+
+function measureStartup(): Measurement[] {
+  // The `cold` task exits without stopping its cluster, so only `whole` writes the code cache.
+  for (const { root } of subjects) removeTree(join(root, 'node_modules/.cache/kafkette'))
+  const cold = time('cold', 'startup, first after installation', repeats)
+
+  for (const subject of subjects) run('whole', subject)
+  return [...cold, ...time('warm', 'startup, warm code cache', repeats, 'cold')]
 }
 
-function measureResources(): Readonly<Record<string, number | undefined>> {
-  const inTurn = run<NamedFigures>('inTurn')
-  const atOnce = run<NamedFigures>('atOnce')
-  return {
-    '3 idle brokers, MiB above bare Node': rounded(
-      run<NamedFigures>('idle')['memoryMiB']! - run<NamedFigures>('bare')['memoryMiB']!,
-    ),
-    '100 consecutive clusters, handles left': inTurn['handles'],
-    '100 consecutive clusters, heap growth in MiB': rounded(inTurn['heapMiB']!),
-    '20 concurrent clusters, correct reads': atOnce['right'],
-    '20 concurrent clusters, total ms': rounded(atOnce['ms']!),
+function measureResources(): readonly Measurement[] {
+  const memoryOf = (task: string, subject: Subject): number =>
+    run<NamedFigures>(task, subject)['memoryMiB']!
+  const memory = sample(ROUNDS, (each) => [memoryOf('idle', each) - memoryOf('bare', each)])
+
+  const { handles, heapMiB } = run<NamedFigures>('inTurn', ours)
+  const { right, ms } = run<NamedFigures>('atOnce', ours)
+  if (right !== CONCURRENT_CLUSTERS) {
+    throw new Error(`Expected ${CONCURRENT_CLUSTERS} clusters to read their record, not ${right}`)
   }
+
+  return [
+    toMeasurement('memory', '3 idle brokers, above bare Node', 'MiB', memory),
+    toMeasurement('leak.handles', '100 consecutive clusters, left open', 'handles', [[handles!]]),
+    toMeasurement('leak.heap', '100 consecutive clusters, heap growth', 'MiB', [[heapMiB!]]),
+    toMeasurement('concurrent', `${CONCURRENT_CLUSTERS} concurrent clusters`, 'ms', [[ms!]]),
+  ]
 }
 
-function measure(task: string, processes: number): Readonly<Record<string, number | string>> {
-  const samples = packages.map((subject) => ({ subject, costs: [] as Cost[] }))
-  for (let round = 0; round < processes; round += 1) {
-    for (const { subject, costs } of round % 2 === 0 ? samples : samples.toReversed()) {
-      costs.push(...run<readonly Cost[]>(task, subject))
-    }
-  }
-  const [ours = [], theirs] = samples.map(({ costs }) => costs)
-  const times = ours.map(({ ms }) => ms)
-  const figures = {
-    'median ms': medianOf(ours, 'ms'),
-    'range ms': `${rounded(Math.min(...times))} to ${rounded(Math.max(...times))}`,
-    'median CPU ms': medianOf(ours, 'cpuMs'),
-  }
-  if (theirs === undefined) return figures
+/** Measures the elapsed time and the CPU time of a task. */
+function time(id: string, name: string, processes: number, task = id): readonly Measurement[] {
+  const costs = sample(processes, (subject) => run<readonly Cost[]>(task, subject))
+  const valuesOf = (field: keyof Cost): number[][] =>
+    costs.map((own) => own.map((cost) => cost[field]))
 
-  const ratios = ours.map(({ ms }, index) => ms / theirs[index]!.ms).sort((a, b) => a - b)
-  const quartile = (number: number): number =>
-    rounded(ratios[Math.floor((ratios.length * number) / 4)]!)
-  return {
-    ...figures,
-    'baseline ms': medianOf(theirs, 'ms'),
-    'CPU ratio': rounded(medianOf(ours, 'cpuMs') / medianOf(theirs, 'cpuMs')),
-    ratio: quartile(2),
-    quartiles: `${quartile(1)} to ${quartile(3)}`,
-  }
+  return [
+    toMeasurement(id, name, 'ms', valuesOf('ms')),
+    toMeasurement(`${id}.cpu`, name, 'CPU ms', valuesOf('cpuMs')),
+  ]
 }
 
-function run<T>(task: string, { root, hasTraces }: Subject = measured): T {
+/** Returns the samples of each subject. */
+function sample<T>(rounds: number, take: (subject: Subject) => readonly T[]): readonly T[][] {
+  const samples = new Map(subjects.map((subject) => [subject, [] as T[]]))
+  for (let round = 0; round < rounds; round += 1) {
+    for (const subject of inTurn(subjects, round)) samples.get(subject)!.push(...take(subject))
+  }
+  return [...samples.values()]
+}
+
+function run<T>(task: string, { root, hasTraces }: Subject): T {
   const flags = MEMORY_TASKS.has(task) ? ['--expose-gc'] : []
-  const args = [...flags, '--no-warnings', ONCE, task, repeatsText, root]
+  const args = [...flags, '--no-warnings', ONCE, task, String(repeats), root]
   const env = { ...process.env, KAFKETTE_TRACE: String(hasTraces) }
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', env })) as T
 }
 
-function medianOf(costs: readonly Cost[], field: keyof Cost): number {
-  return rounded(median(costs.map((cost) => cost[field])))
+function toMeasurement(
+  id: string,
+  name: string,
+  unit: string,
+  [values = [], theirs]: readonly (readonly number[])[],
+): Measurement {
+  const peer = theirs === undefined ? undefined : { name: 'baseline', values: theirs }
+  return { id: `fixture.${id}`, name, unit, better: 'lower', values, peer }
 }

@@ -45,7 +45,7 @@ const SCRIPTS = {
 }
 /** These do not parse `--help`, and would run the benchmark instead. */
 const WITHOUT_COMMANDER = new Set(
-  'dashboard fixture groups log registry security sim topics wire'.split(' '),
+  'dashboard groups log registry security sim topics wire'.split(' '),
 )
 const ALL = { ...COMMANDS, ...SCRIPTS }
 const LIST = Object.entries(ALL)

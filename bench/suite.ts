@@ -1,12 +1,13 @@
-// Runs the 50 tests of examples/order-service on Kafkette and on Apache Kafka, in alternating pairs.
+// Runs the 50 tests of examples/order-service on Kafkette and on Apache Kafka, in pairs whose
+// first side alternates.
 //
 // Both sides have one broker, one vitest worker and the clients' default timing. Kafkette's figure is
 // the wall time of vitest, including the start of a cluster for each file. Apache Kafka is already
 // running, with group.initial.rebalance.delay.ms=0, and has run the suite once. Its figure is only the
 // time of the tests, without starting vitest or loading the files. tools/suite-on-kafka.ts
-// implements `k` there. The figures are medians in seconds.
+// implements `k` there. The table shows medians.
 //
-// Needs Java 17 and Maven. Confluent's client is built on first use, with micromamba and g++.
+// Needs Java 25 and Maven. Confluent's client is built on first use, with micromamba and g++.
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -18,8 +19,10 @@ import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.
 import { findFreePort } from '../src/real/free-port.ts'
 import { buildConfluentClient } from '../fixture/launch/confluent-client.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
-import { median, rounded } from './support/figures.ts'
+import { rounded } from './support/figures.ts'
+import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
 import { countOption } from './support/options.ts'
+import { inTurn } from './support/pairs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const CLIENTS = ['kafkajs', 'confluent', 'platformatic']
@@ -30,17 +33,24 @@ interface Report {
   readonly testResults: readonly { readonly startTime: number; readonly endTime: number }[]
 }
 
+interface Side {
+  readonly name: string
+  /** Returns the suite's time in seconds. */
+  readonly run: (client: string) => Promise<number>
+}
+
 const options = new Command('npm run bench suite --')
   .addOption(new Option('--client <names...>').choices(CLIENTS).default(CLIENTS, 'all'))
-  .addOption(countOption('--pairs <count>', 'runs on each side, for each client', 3))
+  .addOption(countOption('--pairs <count>', 'runs on each side, for each client', 5))
+  .addOption(jsonOption())
   .parse(process.argv.slice(3), { from: 'user' })
-  .opts<{ readonly client: readonly string[]; readonly pairs: number }>()
+  .opts<{ readonly client: readonly string[]; readonly pairs: number; readonly json?: true }>()
 
 const directory = temporaryDirectory()
 const project = join(directory, 'order-service')
 try {
   await createProject()
-  await compare()
+  printMeasurements(await compare(), options.json)
 } finally {
   removeDirectory(directory)
 }
@@ -66,7 +76,7 @@ async function createProject(): Promise<void> {
   writeFileSync(join(project, 'kafka.config.mjs'), `export default ${JSON.stringify({ test })}`)
 }
 
-async function compare(): Promise<void> {
+async function compare(): Promise<readonly Measurement[]> {
   const kafka = (await ApacheKafka.find()).withProductionFlags()
   const properties = { 'transaction.state.log.min.isr': '1' }
   await using cluster = await LocalCluster.start(kafka, { properties })
@@ -84,29 +94,39 @@ async function compare(): Promise<void> {
   await registry.waitUntil('start', isReady, { intervalMs: 100, timeoutMs: 60_000 })
 
   const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.bootstrapServers, SCHEMA_REGISTRY_URL: url }
-  const runOnKafka = async (client: string): Promise<number> =>
-    (await runSuite(client, 'kafka.config.mjs', env)).testSeconds
-  await runOnKafka('platformatic')
-
-  const rows = []
-  for (const client of options.client) {
-    const pairs: { kafkette: number; kafka: number }[] = []
-    while (pairs.length < options.pairs) {
-      const kafkette = (await runSuite(client, 'vitest.config.mjs')).wallSeconds
-      pairs.push({ kafkette, kafka: await runOnKafka(client) })
-      process.stderr.write(`${client}: ${JSON.stringify(pairs.at(-1))}\n`)
-    }
-
-    const ratios = pairs.map((pair) => rounded(pair.kafka / pair.kafkette))
-    rows.push({
-      client,
-      Kafkette: median(pairs.map((pair) => pair.kafkette)),
-      [kafka.name]: median(pairs.map((pair) => pair.kafka)),
-      ratio: median(ratios),
-      'lowest ratio': Math.min(...ratios),
-    })
+  const ours: Side = {
+    name: 'Kafkette',
+    run: async (client) => (await runSuite(client, 'vitest.config.mjs')).wallSeconds,
   }
-  console.table(rows)
+  const theirs: Side = {
+    name: kafka.name,
+    run: async (client) => (await runSuite(client, 'kafka.config.mjs', env)).testSeconds,
+  }
+  await theirs.run('platformatic')
+
+  const measurements: Measurement[] = []
+  for (const client of options.client) measurements.push(await measure(client, ours, theirs))
+  return measurements
+}
+
+async function measure(client: string, ours: Side, theirs: Side): Promise<Measurement> {
+  const times = new Map([ours, theirs].map((side) => [side, [] as number[]]))
+  for (let pair = 0; pair < options.pairs; pair += 1) {
+    for (const side of inTurn([ours, theirs], pair)) {
+      const seconds = await side.run(client)
+      times.get(side)!.push(seconds)
+      process.stderr.write(`${client}, pair ${pair + 1}: ${side.name} ${seconds} s\n`)
+    }
+  }
+
+  return {
+    id: `suite.${client}.time`,
+    name: `a suite of ${TESTS} tests with ${client}`,
+    unit: 's',
+    better: 'lower',
+    values: times.get(ours)!,
+    peer: { name: theirs.name, values: times.get(theirs)! },
+  }
 }
 
 /** Throws unless every test passes. */

@@ -145,7 +145,8 @@ async function firstCluster(): Promise<Kafkette.Cluster> {
   const { startCluster } = await load()
   const k = await startCluster({ brokers: 3, topics: { orders: {} } })
   await k.produce('orders', ['first'])
-  await k.read('orders', { count: 1 })
+  const [record] = await k.read('orders', { count: 1 })
+  if (record?.value !== 'first') throw new Error('Expected to read the record that was produced')
   return k
 }
 
