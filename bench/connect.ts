@@ -1,213 +1,141 @@
-// Compares Connect workers of Kafkette and Apache Kafka: startup time, memory and task throughput.
-// Each is one distributed worker in its own process, with the same settings, and uses one Kafkette
-// broker in this process. A start ends when /health reports healthy.
+// Compares warmed-up Connect workers of Kafkette and Apache Kafka. Each is one distributed worker in
+// its own process, and both use one Kafkette broker in another. Java has the JVM flags and heap of
+// connect-distributed.sh (-Xms256M -Xmx2G).
 //
-// A file source copies 100-byte lines into a topic, then a file sink copies them back, with one
-// task each. The rates include the task's startup. Neither worker is warmed up, so they describe a
-// short test, not steady-state throughput.
+// json, avro, transforms: A source task generates orders with ten fields and writes them to 4
+// partitions. A sink task then reads and counts them. The connectors are written once for each
+// worker, and perform no I/O per record. Each workload gets new workers, whose tasks stay up for all
+// of its runs. A worker is suspended with SIGSTOP outside its own run, and the order alternates. The
+// warm-up ends when the rates stop rising. A source's run ends with the last acknowledgement. A run
+// fails unless the topic has the right number of records, and the sink received the right sum of IDs
+// and every field of the last order. Memory is the peak resident size, which only Linux reports, in
+// the workload that needs the most.
 //
-// It also times how long three in-process Kafkette workers take to assign 100 connectors with 500
-// idle tasks: when the connectors are created one by one, and after a restart.
-import { statSync, writeFileSync } from 'node:fs'
-import { EOL } from 'node:os'
-import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
-import { Command } from 'commander'
-import { once } from 'node:events'
-import type { SourceConnectorPlugin } from '../connect/index.ts'
-import { ConfigDef } from '../src/base/config-def.ts'
-import { startCluster, type Cluster } from '../fixture/index.ts'
-import { until } from '../src/real/until.ts'
-import type { Distribution } from '../fixture/launch/index.ts'
-import { temporaryDirectory } from '../src/real/data-directory.ts'
+// Both workers have the same configs. Their producers are idempotent, with five requests in flight,
+// batch.size=262144 and linger.ms=5, because its own defaults would slow the Java worker down. Keys
+// use StringConverter.
+//
+// json: JsonConverter with schemas, which makes a record about 1 KB.
+//
+// avro: Confluent's AvroConverter is not on Maven Central, so Java has Apicurio's, version 2.6.13,
+// with Confluent's wire format. Only the converter's configs differ. Both converters fetch the latest
+// schema once, from a stub that has the APIs of both registries.
+//
+// transforms: JsonConverter without schemas. The source applies ValueToKey, ExtractField, MaskField,
+// InsertField and TimestampConverter to structs. The sink applies ReplaceField, Cast,
+// TimestampConverter, InsertField and RegexRouter to maps.
+//
+// start: The time until a worker of a new group, with default configs and no plugin.path, reports
+// healthy on /health, and its resident size a second later. The first pair is not measured, so
+// Kafkette has its V8 code cache.
+//
+// assignment: The time that three in-process Kafkette workers take to assign 100 connectors with 500
+// idle tasks, when the connectors are created one by one, and after a restart. It runs once.
+import { ApacheKafka } from '../fixture/launch/index.ts'
+import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
+import { measureAssignment } from './connect/assignment.ts'
+import { compileJavaPlugins, compileKafkettePlugins } from './connect/plugins.ts'
+import { startRegistryStub } from './connect/registry-stub.ts'
+import { compareStarts } from './connect/starts.ts'
+import { compareThroughput, type Contender, type Run } from './connect/throughput.ts'
+import { WORKLOADS, type Workload } from './connect/workloads.ts'
 import { contenders } from './support/contenders.ts'
-import { median, printFigures, rounded, type NamedFigures } from './support/figures.ts'
-import { putConnector, startWorker } from './support/measured-worker.ts'
-import { positiveInteger } from './support/options.ts'
-import { cpuMs, residentMib } from './support/process-figures.ts'
-import { showProgress } from './support/progress.ts'
-import { endOffsets } from './cluster/bench-topic.ts'
-import { adminOf } from './support/measured-server.ts'
+import { createServer } from './support/measured-server.ts'
+import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
+import { countOption, parseMeasurements } from './support/options.ts'
+import type { PairedRuns } from './support/pairs.ts'
 
-const STARTS = 3
-const LINES = 300_000
-const LINE = `${'x'.repeat(100 - EOL.length)}${EOL}`
-const IDLE_MS = 3000
-const POLLING = { timeoutMs: 600_000, everyMs: 10 }
-const CONNECTORS = 100
-const TASKS = 5
-const WORKERS = 3
+const NAMES = [...WORKLOADS.map(({ id }) => id), 'start', 'assignment']
+const QUICK = { records: 20_000, warmUp: 1, pairs: 1 }
 
-/** The signals of the tasks that are currently running. */
-const running = new Set<object>()
-const idlePlugin: SourceConnectorPlugin = {
-  kind: 'source',
-  className: 'bench.IdleConnector',
-  version: '1',
-  config: new ConfigDef([]),
-  create: () => ({ taskConfigs: (most) => Array.from({ length: most }, () => ({})) }),
-  createTask: () => {
-    let signal: AbortSignal
-    return {
-      start: (_, context) => {
-        signal = context.signal
-        running.add(signal)
-      },
-      poll: async () => (signal.aborted ? null : once(signal, 'abort').then(() => null)),
-      stop: () => void running.delete(signal),
-    }
-  },
-}
+const { names, options } = parseMeasurements<typeof QUICK>('connect', NAMES, QUICK, [
+  countOption('--records <n>', 'Avro records per run; half as many of the others', 600_000),
+  countOption('--warm-up <n>', 'the least number of pairs that are not measured', 6),
+  countOption('--pairs <n>', 'measured pairs of runs', 5),
+  jsonOption(),
+])
+const workloads = WORKLOADS.filter(({ id }) => names.includes(id))
 
-const program = new Command('npm run bench connect --')
-  .argument('[lines]', 'the number of lines to copy', positiveInteger, LINES)
-  .option('--no-kafka', 'measure Kafkette only')
-  .parse(process.argv.slice(3), { from: 'user' })
-const [lines] = program.processedArgs as [number]
-const root = temporaryDirectory()
-await using cluster = await startCluster()
-const byContender = new Map<string, NamedFigures>()
-for (const contender of await contenders(program.opts<{ kafka: boolean }>().kafka)) {
-  byContender.set(contender.name, await measure(contender, cluster))
-}
-showProgress('')
-printFigures(byContender)
-console.table(await measureGroup())
+await using stack = new AsyncDisposableStack()
+const distributions = await contenders(names.some((name) => name !== 'assignment'))
+const directory = stack.adopt(temporaryDirectory(), removeDirectory)
+const broker = stack.use(await createServer(distributions[0]!))
+broker.launch()
+await broker.untilReady()
+const { bootstrapServers } = broker
 
-async function measure(
-  contender: Distribution,
-  { bootstrapServers }: Cluster,
-): Promise<NamedFigures> {
-  const group = contender.name.replaceAll(/[^A-Za-z]/g, '')
-  showProgress(`${contender.name}: first start`)
-  const first = await startWorker(contender, root, bootstrapServers, group)
-  await using worker = first.worker
-  await pause(IDLE_MS)
-  const idleMib = residentMib(worker.pid)
-  const [from, to, topic] = [join(root, 'from'), join(root, `${group}-to`), `${group}-lines`]
-  writeFileSync(from, LINE.repeat(lines))
-  await using admin = adminOf({ bootstrapServers })
-  await admin.createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])
-  showProgress(`${contender.name}: ${lines} lines from a file to a topic`)
-  const cpuFromMs = cpuMs(worker.pid)
-  const sourceMs = await timed(async () => {
-    await putConnector(worker, 'source', {
-      'connector.class': 'FileStreamSource',
-      file: from,
-      topic,
-    })
-    const end = async (): Promise<number> => (await endOffsets(admin, topic, 1))[0]!
-    await until(
-      { ...POLLING, what: 'the source to copy every line' },
-      async () => (await end()) >= lines,
-    )
-  })
-  showProgress(`${contender.name}: ${lines} lines from a topic to a file`)
-  const sinkMs = await timed(async () => {
-    await putConnector(worker, 'sink', {
-      'connector.class': 'FileStreamSink',
-      file: to,
-      topics: topic,
-    })
-    await until(
-      { ...POLLING, what: 'the sink to copy every line' },
-      () => sizeOf(to) >= lines * LINE.length,
-    )
-  })
-  const usedCpuMs = cpuMs(worker.pid) - cpuFromMs
-  const memoryMib = residentMib(worker.pid)
-  await worker.stop('SIGKILL')
-  return {
-    'first startup, ms': rounded(first.readyMs),
-    'later startups, median ms': rounded(await laterStartMs(contender, bootstrapServers, group)),
-    'idle memory, MiB': rounded(idleMib),
-    'source records/s': Math.round((lines / sourceMs) * 1000),
-    'sink records/s': Math.round((lines / sinkMs) * 1000),
-    'CPU per record (source and sink), µs': rounded((usedCpuMs / lines) * 1000),
-    'memory after copying, MiB': rounded(memoryMib),
+const measurements = workloads.length > 0 ? await measureWorkloads() : []
+if (names.includes('start')) measurements.push(...(await measureStarts()))
+if (names.includes('assignment')) measurements.push(...(await measureAssignment()))
+printMeasurements(measurements, 'json' in options)
+
+async function measureWorkloads(): Promise<Measurement[]> {
+  using registry = await startRegistryStub()
+  const common = { ...options, bootstrapServers, directory, registryUrl: registry.url }
+  const compiled = await compilePlugins()
+
+  const speeds: Measurement[] = []
+  const results: PairedRuns<Run>[] = []
+  for (const workload of workloads) {
+    const result = await compareThroughput(workload, { ...common, contenders: compiled })
+    speeds.push(...speedsOf(workload, result))
+    results.push(result)
   }
-}
 
-/** Later starts are measured separately, because they benefit from the V8 code cache. */
-async function laterStartMs(
-  contender: Distribution,
-  bootstrapServers: string,
-  group: string,
-): Promise<number> {
-  const ready: number[] = []
-  for (let round = 1; round <= STARTS; round += 1) {
-    showProgress(`${contender.name}: start ${round}`)
-    const { worker, readyMs } = await startWorker(
-      contender,
-      root,
-      bootstrapServers,
-      `${group}${round}`,
-    )
-    await worker.stop('SIGKILL')
-    ready.push(readyMs)
-  }
-  return median(ready)
-}
-
-/** Times creating the connectors, then a restart of all workers, until tasks are balanced. */
-async function measureGroup(): Promise<Record<string, Record<string, number>>> {
-  showProgress(`${CONNECTORS} connectors with ${CONNECTORS * TASKS} tasks`)
-  await using k = await startCluster({ connect: { workers: WORKERS, plugins: [idlePlugin] } })
-  const settings = { 'connector.class': 'bench.IdleConnector', 'tasks.max': TASKS }
-  const createdMs = await timed(async () => {
-    const names = Array.from({ length: CONNECTORS }, (_, index) => `idle-${index}`)
-    for (const name of names) {
-      await k.connect.request('PUT', `connectors/${name}/config`, { ...settings, name })
-    }
-    await untilBalanced(k)
-  })
-  await k.connect.stop()
-  running.clear()
-  const restartMs = await timed(async () => {
-    await k.connect.start()
-    await untilBalanced(k)
-  })
-  showProgress('')
-  return {
-    'create 100 connectors until all tasks run, s': { Kafkette: rounded(createdMs / 1000) },
-    'restart 3 workers until all tasks run, s': { Kafkette: rounded(restartMs / 1000) },
-  }
-}
-
-async function untilBalanced(k: Cluster): Promise<void> {
-  await until(
-    { ...POLLING, what: 'balanced tasks' },
-    () => running.size === CONNECTORS * TASKS && isBalanced(k),
+  const peaks = results[0]!.runs.map((runs, side) =>
+    runs.map((_, pair) => Math.max(...results.map((result) => result.runs[side]![pair]!.peakMib))),
   )
+  const memory = { id: 'connect.memory', name: 'peak memory of a worker', unit: 'MiB' }
+  return [...speeds, { ...memory, better: 'lower', ...bySide(peaks, (mib) => mib) }]
 }
 
-/** Whether all tasks are running and the workers' task counts differ by at most one. */
-async function isBalanced(k: Cluster): Promise<boolean> {
-  const counts = new Map<string, number>()
-  const all = (await k.connect.request('GET', 'connectors?expand=status')) as Readonly<
-    Record<string, { readonly status: { readonly tasks: readonly Instance[] } }>
-  >
-  for (const { status } of Object.values(all)) {
-    for (const { state, worker_id: worker } of status.tasks) {
-      if (state !== 'RUNNING') return false
-      counts.set(worker, (counts.get(worker) ?? 0) + 1)
-    }
-  }
-  const taskCounts = [...counts.values()]
-  return taskCounts.length === WORKERS && Math.max(...taskCounts) - Math.min(...taskCounts) <= 1
+async function compilePlugins(): Promise<readonly Contender[]> {
+  const [kafkette, kafka] = distributions
+  const pluginPath = await compileKafkettePlugins(directory)
+  const own = { distribution: kafkette!, isJava: false, pluginPath }
+  if (kafka === undefined) return [own]
+
+  const javaPath = await compileJavaPlugins(await ApacheKafka.find(), directory)
+  return [own, { distribution: kafka, isJava: true, pluginPath: javaPath }]
 }
 
-interface Instance {
-  readonly state: string
-  readonly worker_id: string
+function speedsOf(workload: Workload, { runs, isPlateau }: PairedRuns<Run>): Measurement[] {
+  const suffix = workload.javaConverter === undefined ? '' : ` with ${workload.javaConverter}`
+  return (['source', 'sink'] as const).flatMap((kind): Measurement[] => {
+    const id = `connect.${kind}.${workload.id}`
+    const name = `Connect ${kind}, ${workload.name}`
+    const rates = bySide(runs, (run) => run[kind].rate, suffix)
+    const cpu = bySide(runs, (run) => run[kind].cpuMicros, suffix)
+    return [
+      { id: `${id}.rate`, name, unit: 'records/s', better: 'higher', ...rates, isPlateau },
+      { id: `${id}.cpu`, name: `${name}, CPU per record`, unit: 'µs', better: 'lower', ...cpu },
+    ]
+  })
 }
 
-async function timed(work: () => Promise<void>): Promise<number> {
-  const fromMs = performance.now()
-  await work()
-  return performance.now() - fromMs
+async function measureStarts(): Promise<Measurement[]> {
+  const starts = await compareStarts(distributions, bootstrapServers, directory, options.pairs)
+  const times = bySide(starts, ({ readyMs }) => readyMs)
+  const sizes = bySide(starts, ({ idleMib }) => idleMib)
+  return [
+    { id: 'connect.start', name: 'start of a worker', unit: 'ms', better: 'lower', ...times },
+    {
+      id: 'connect.memory.idle',
+      name: 'memory of an idle worker',
+      unit: 'MiB',
+      better: 'lower',
+      ...sizes,
+    },
+  ]
 }
 
-function sizeOf(file: string): number {
-  return statSync(file, { throwIfNoEntry: false })?.size ?? 0
+function bySide<Each>(
+  [ours, theirs]: readonly (readonly Each[])[],
+  figureOf: (run: Each) => number,
+  peerSuffix = '',
+): Pick<Measurement, 'values' | 'peer'> {
+  const values = ours!.map(figureOf)
+  if (theirs === undefined) return { values }
+  const name = `${distributions[1]!.name}${peerSuffix}`
+  return { values, peer: { name, values: theirs.map(figureOf) } }
 }
