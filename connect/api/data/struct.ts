@@ -1,18 +1,42 @@
-import { present } from '../../../src/base/assert.ts'
 import { hasBrand } from '../../../src/base/brand.ts'
+import { cacheByIdentity } from '../../../src/base/cache-by-identity.ts'
 import { DataError } from '../errors.ts'
 import { javaClassText, schemaText } from './java-class.ts'
-import { Decimal, exactMsOf, Instant, logicalTypeOf } from './logical.ts'
-import type { Schema, SchemaType } from './schema.ts'
+import { Decimal, exactMsOf, Instant, logicalTypeOf, type LogicalType } from './logical.ts'
+import type { Schema } from './schema.ts'
 import { isList, isMap, type Value } from './value.ts'
 
-const INT_BITS: Readonly<Partial<Record<SchemaType, number>>> = { INT8: 8, INT16: 16, INT32: 32 }
 const INT64_LIMIT = 1n << 63n
 
 const BRAND = Symbol.for('kafkette.connect.Struct')
-/** Kept outside `Schema`, which may come from a plugin's own copy of this package. */
-const FIELD_INDEXES = new WeakMap<Schema, ReadonlyMap<string, number>>()
 const NO_VALUES: Readonly<Record<string, Value>> = {}
+
+/** A field with everything that reading and validating it needs. */
+interface Slot {
+  readonly name: string
+  readonly index: number
+  readonly schema: Schema
+  readonly logical: LogicalType | null
+  /** For error messages. */
+  readonly location: string
+}
+
+interface Layout {
+  readonly slots: readonly Slot[]
+  readonly byName: ReadonlyMap<string, Slot>
+}
+
+/** Kept outside `Schema`, which may come from a plugin's own copy of this package. */
+const layoutOf = cacheByIdentity(({ fields }: Schema): Layout => {
+  const slots = fields.map(({ name, schema }, index) => ({
+    name,
+    index,
+    schema,
+    logical: logicalTypeOf(schema),
+    location: `field: "${name}"`,
+  }))
+  return { slots, byName: new Map(slots.map((slot) => [slot.name, slot])) }
+})
 
 /** Private access for `structOf` and `fieldValuesOf`. */
 let internals: {
@@ -26,6 +50,9 @@ export class Struct {
   readonly schema: Schema
   /** In field order. */
   #values: (Value | undefined)[] = []
+  #layout: Layout | null = null
+  /** The index after that of the last field accessed. Fields are usually accessed in order. */
+  #next = 0
 
   static {
     internals = {
@@ -53,13 +80,13 @@ export class Struct {
 
   /** Returns the field's value, or the field's default if the value is null or unset. */
   get(name: string): Value {
-    const index = this.#indexOf(name)
-    return this.#values[index] ?? this.#schemaAt(index).defaultValue
+    const { index, schema } = this.#slotOf(name)
+    return this.#values[index] ?? schema.defaultValue
   }
 
   /** Returns the field's value, or null if it is unset. */
   getWithoutDefault(name: string): Value {
-    return this.#values[this.#indexOf(name)] ?? null
+    return this.#values[this.#slotOf(name).index] ?? null
   }
 
   /**
@@ -67,39 +94,28 @@ export class Struct {
    * only for an optional field, even if the field has a default.
    */
   put(name: string, value: Value): this {
-    const index = this.#indexOf(name)
-    const schema = this.#schemaAt(index)
-    // Avoid building the error location for valid primitives, which are the common case.
-    const isPlain = typeof value !== 'object' && hasType(schema, value)
-    if (!isPlain) validateValue(schema, value, `field: "${name}"`)
+    const { index, schema, logical, location } = this.#slotOf(name)
+    validate(schema, logical, value, location)
     this.#values[index] = value
     return this
   }
 
   /** Throws `DataError` if a required field has neither a value nor a default. */
   validate(): void {
-    let index = 0
-    for (const { name, schema } of this.schema.fields) {
-      const value = this.#values[index++] ?? null
-      if (value !== null || schema.defaultValue === null) {
-        validateValue(schema, value, `field: "${name}"`)
-      }
+    const { slots } = (this.#layout ??= layoutOf(this.schema))
+    for (const { index, schema, logical, location } of slots) {
+      const value = this.#values[index] ?? null
+      if (value !== null || schema.defaultValue === null) validate(schema, logical, value, location)
     }
   }
 
-  #indexOf(name: string): number {
-    let indexes = FIELD_INDEXES.get(this.schema)
-    if (indexes === undefined) {
-      indexes = new Map(this.schema.fields.map((field, index) => [field.name, index]))
-      FIELD_INDEXES.set(this.schema, indexes)
-    }
-    const index = indexes.get(name)
-    if (index === undefined) throw new DataError(`${name} is not a valid field name`)
-    return index
-  }
-
-  #schemaAt(index: number): Schema {
-    return present(this.schema.fields[index], 'an indexed field').schema
+  #slotOf(name: string): Slot {
+    const { slots, byName } = (this.#layout ??= layoutOf(this.schema))
+    const next = slots[this.#next]
+    const slot = next?.name === name ? next : byName.get(name)
+    if (slot === undefined) throw new DataError(`${name} is not a valid field name`)
+    this.#next = slot.index + 1 < slots.length ? slot.index + 1 : 0
+    return slot
   }
 }
 
@@ -123,21 +139,33 @@ export function fieldValuesOf(struct: Struct): readonly (Value | undefined)[] {
  * `location` appears in the message, for example `field: "x"`.
  */
 export function validateValue(schema: Schema, value: Value, location = 'value'): void {
+  validate(schema, logicalTypeOf(schema), value, location)
+}
+
+function validate(
+  schema: Schema,
+  logical: LogicalType | null,
+  value: Value,
+  location: string,
+): void {
   if (value === null) {
     if (schema.isOptional) return
     throw new DataError(
       `Invalid value: null used for required ${location}, schema type: ${schema.type}`,
     )
   }
-  if (!hasType(schema, value)) {
+  if (logical === null ? !hasBaseType(schema, value) : !logical.isInstance(schema, value)) {
     const name = schema.name === null ? '' : ` "${schema.name}"`
     const found = `${javaClassText(value, null)} for ${location}`
     throw new DataError(`Invalid Java object for schema${name} with type ${schema.type}: ${found}`)
   }
-  if (Array.isArray(value)) {
-    for (const item of value as readonly Value[]) {
-      validateValue(schema.valueSchema, item, `element of array ${location}`)
-    }
+  if (typeof value === 'object' && logical === null) validateContents(schema, value, location)
+}
+
+function validateContents(schema: Schema, value: Value, location: string): void {
+  if (isList(value)) {
+    const inner = `element of array ${location}`
+    for (const item of value) validateValue(schema.valueSchema, item, inner)
   } else if (isMap(value)) {
     for (const [key, item] of value) {
       validateValue(schema.keySchema, key, `key of map ${location}`)
@@ -184,14 +212,14 @@ export function sameValue(a: Value, b: Value): boolean {
   return a.every((item, index) => sameValue(item, b[index] ?? null))
 }
 
-function hasType(schema: Schema, value: Value): boolean {
-  const logical = logicalTypeOf(schema)
-  if (logical !== null) return logical.isInstance(schema, value)
+export function hasBaseType(schema: Schema, value: Value): boolean {
   switch (schema.type) {
     case 'INT8':
+      return typeof value === 'number' && (value << 24) >> 24 === value
     case 'INT16':
+      return typeof value === 'number' && (value << 16) >> 16 === value
     case 'INT32':
-      return Number.isInteger(value) && Math.abs(Number(value) + 0.5) < 2 ** bitsOf(schema.type) / 2
+      return typeof value === 'number' && (value | 0) === value
     case 'INT64':
       if (typeof value === 'bigint') return value >= -INT64_LIMIT && value < INT64_LIMIT
       return Number.isSafeInteger(value)
@@ -211,10 +239,6 @@ function hasType(schema: Schema, value: Value): boolean {
     case 'STRUCT':
       return value instanceof Struct
   }
-}
-
-function bitsOf(type: SchemaType): number {
-  return INT_BITS[type] ?? 64
 }
 
 function sameParameters(a: Schema['parameters'], b: Schema['parameters']): boolean {
