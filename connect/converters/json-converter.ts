@@ -1,4 +1,5 @@
 import { setBounded } from '../../src/base/bounded-map.ts'
+import { cacheByIdentity } from '../../src/base/cache-by-identity.ts'
 import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConverterPlugin, PluginContext, Properties } from '../api/plugin-types.ts'
@@ -21,6 +22,7 @@ import {
 } from './json-text.ts'
 import { jsonToData, needsExactParse } from './json-value-reader.ts'
 import { JsonWriter } from './json-writer.ts'
+import { PayloadReader } from './payload-reader.ts'
 import { SchemalessReader } from './schemaless-reader.ts'
 
 const BLANK = /^[ \t\r\n]*$/
@@ -83,12 +85,14 @@ export const jsonConverterPlugin: ConverterPlugin = {
 interface ParsedEnvelope {
   /** `{"schema":...,"payload":` */
   readonly prefix: string
+  readonly prefixBytes: Buffer
   readonly schema: Schema | null
   readonly hasDecimals: boolean
 }
 
 /** Writes compact UTF-8 JSON. */
 class JsonConverter extends DataConverter {
+  readonly sharesNoValue = true
   readonly #hasSchemas: boolean
   readonly #cacheSize: number
   readonly #replacesNull: boolean
@@ -96,8 +100,13 @@ class JsonConverter extends DataConverter {
   readonly #hasFixedDecimals: boolean
   readonly #writer: JsonWriter
   readonly #schemalessReader = new SchemalessReader()
-  /** `{"schema":...,"payload":` by schema. */
-  readonly #envelopes = new WeakMap<Schema, string>()
+  readonly #payloadReaderOf = cacheByIdentity(
+    (schema: Schema) => new PayloadReader(schema, this.#replacesNull),
+  )
+  /** Returns `{"schema":...,"payload":`. */
+  readonly #envelopeOf = cacheByIdentity((schema: Schema) =>
+    Buffer.from(`{"schema":${this.#writer.schema(schema)},"payload":`),
+  )
   readonly #schemas = new Map<string, Schema | null>()
   /** The previous record's envelope. Consecutive records usually share a schema. */
   #lastEnvelope: ParsedEnvelope | null = null
@@ -129,11 +138,22 @@ class JsonConverter extends DataConverter {
   ): Buffer | null {
     if (schema === null && value === null) return null
     const payload = this.#writer.value(schema ?? hint, value)
-    return Buffer.from(this.#hasSchemas ? `${this.#envelopeOf(schema)}${payload}}` : payload)
+    if (!this.#hasSchemas) return Buffer.from(payload)
+    if (schema === null) return Buffer.from(`{"schema":null,"payload":${payload}}`)
+
+    const envelope = this.#envelopeOf(schema)
+    const rest = `${payload}}`
+    const bytes = Buffer.allocUnsafe(envelope.length + Buffer.byteLength(rest))
+    bytes.set(envelope)
+    bytes.write(rest, envelope.length)
+    return bytes
   }
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {
     if (bytes === null) return NULL_VALUE
+    const data = this.#readPayload(bytes)
+    if (data !== null) return data
+
     try {
       const text = decodeUtf8(bytes)
       checkLimits(text, this.#context)
@@ -143,6 +163,17 @@ class JsonConverter extends DataConverter {
       rejectOtherEncoding(bytes, this.#context)
       throw error
     }
+  }
+
+  /** Returns null unless the envelope repeats and the fast path can read the payload. */
+  #readPayload(bytes: Buffer): SchemaAndValue | null {
+    if (this.#lastEnvelope === null) return null
+    const { prefixBytes, schema } = this.#lastEnvelope
+    const { length } = prefixBytes
+    if (schema === null || bytes.length < length || prefixBytes.compare(bytes, 0, length) !== 0)
+      return null
+    const value = this.#payloadReaderOf(schema).read(bytes, length)
+    return value === undefined ? null : { schema, value }
   }
 
   #readSchemaless(bytes: Buffer, text: string): SchemaAndValue {
@@ -181,7 +212,8 @@ class JsonConverter extends DataConverter {
     const schema = this.#schemaOf(json.schema ?? null)
     const prefix = `{"schema":${schemaKey(json.schema ?? null)},"payload":`
     if (text.startsWith(prefix)) {
-      this.#lastEnvelope = { prefix, schema, hasDecimals: prefix.includes(DECIMAL_NAME) }
+      const hasDecimals = prefix.includes(DECIMAL_NAME)
+      this.#lastEnvelope = { prefix, prefixBytes: Buffer.from(prefix), schema, hasDecimals }
     }
     const needsExact = needsExactParse(schema, text)
     const { payload = null } = needsExact ? (parseData(text, true) as typeof json) : json
@@ -199,15 +231,6 @@ class JsonConverter extends DataConverter {
     const payload = tryParse(payloadText, hasDecimals || needsExactParse(schema, payloadText))
     if (payload === undefined) return null
     return jsonToData(schema, payload, this.#replacesNull, this.#context)
-  }
-
-  #envelopeOf(schema: Schema | null): string {
-    if (schema === null) return '{"schema":null,"payload":'
-    const known = this.#envelopes.get(schema)
-    if (known !== undefined) return known
-    const prefix = `{"schema":${this.#writer.schema(schema)},"payload":`
-    this.#envelopes.set(schema, prefix)
-    return prefix
   }
 
   #schemaOf(json: Json): Schema | null {

@@ -21,6 +21,7 @@ export function bytesOfInteger(value: bigint): Buffer {
 
 export function integerOfBytes(bytes: Buffer): bigint {
   if (bytes.length === 0) return 0n
+  if (bytes.length <= 6) return BigInt(bytes.readIntBE(0, bytes.length))
   return BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`))
 }
 

@@ -1,4 +1,5 @@
 import { hasBrand } from '../../../src/base/brand.ts'
+import { cacheByIdentity } from '../../../src/base/cache-by-identity.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { bytesOfInteger, integerOfBytes } from '../../../src/base/numbers.ts'
 import { DataError } from '../errors.ts'
@@ -119,7 +120,7 @@ export function decimalSchema(scale: number, options: SchemaOptions = {}): Schem
 }
 
 /** Throws `DataError` if the Decimal schema has no valid `scale` parameter. */
-function scaleOf(schema: Schema): number {
+const scaleOf = cacheByIdentity((schema: Schema): number => {
   const text = schema.parameters?.scale ?? ''
   if (!/^-?\d{1,9}$/.test(text)) {
     throw new DataError(
@@ -127,7 +128,7 @@ function scaleOf(schema: Schema): number {
     )
   }
   return Number(text)
-}
+})
 
 const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
   [DATE_NAME]: {

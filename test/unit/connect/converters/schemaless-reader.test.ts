@@ -23,6 +23,7 @@ function expectGeneralResult(text: string, value: Value) {
 
 it.for([
   '{}',
+  '{"a":0.30000000000000004,"b":-9007199254740991,"c":9007199254740991.0}',
   '{"a": 1, "ab": [1.0, "x", 1, -2.50, [], {"a": 0.0}], "": null}',
   '{"ab":true,"__proto__":false,"é\\"":"😀\\n\\ud800\\\\","n":123456789012345}',
 ])('reads %s', (text) => {
@@ -39,7 +40,7 @@ it.for([
     '-',
     '- 1',
     '9007199254740993',
-    '0.30000000000000004',
+    '0.30000000000000005',
     'nul',
     '[1,]',
     '"\n"',
@@ -57,6 +58,7 @@ it.for([
 it('agrees with the general path on generated and damaged documents', async () => {
   const value = fc.oneof(
     fc.stringMatching(/^-?\d{1,9}(\.\d{1,8})?$/),
+    fc.stringMatching(/^-?[1-9]\d{13,17}(\.\d{1,3})?$/),
     fc.json({ maxDepth: 2, stringUnit: 'grapheme' }),
   )
   const member = fc.tuple(fc.constantFrom('"a"', '"ab"', '"\\u0061"', '"é"', '"b"'), value)
