@@ -30,10 +30,12 @@ class DatePatternError extends Error {}
 /** Java's SimpleDateFormat, for English only: `yyyy-MM-dd'T'HH:mm:ss.SSSX`. */
 export class DatePattern {
   readonly #parts: readonly PatternPart[]
+  readonly #reader: DatePatternReader
 
   /** Throws `DatePatternError`. */
   constructor(pattern: string) {
     this.#parts = splitJavaPattern(pattern)
+    this.#reader = new DatePatternReader(this.#parts)
 
     for (const part of this.#parts) {
       if ('source' in part && part.source === "'") throw new DatePatternError('Unterminated quote')
@@ -45,9 +47,10 @@ export class DatePattern {
 
   format(epochMs: number | bigint, zone: ZoneOffset = UTC): string {
     const time = toDateFields(zone.offsetMs === 0 ? epochMs : Number(epochMs) + zone.offsetMs)
-    return this.#parts
-      .map((part) => ('literal' in part ? part.literal : formatField(part, time, zone)))
-      .join('')
+    let text = ''
+    for (const part of this.#parts)
+      text += 'literal' in part ? part.literal : formatField(part, time, zone)
+    return text
   }
 
   /**
@@ -57,7 +60,7 @@ export class DatePattern {
    * told if Java may have another result.
    */
   parse(text: string, onDifference: (message: string) => void = () => undefined): number | null {
-    return new DatePatternReader(this.#parts, text, onDifference).read()
+    return this.#reader.read(text, onDifference)
   }
 }
 

@@ -48,7 +48,8 @@ export function splitJavaPattern(pattern: string): readonly PatternPart[] {
 
 export function toDateFields(localMs: number | bigint): DateFields {
   const [days, msOfDay] = splitDays(localMs)
-  return { days, msOfDay, hour: Math.floor(msOfDay / 3_600_000), ...civilFromDays(days) }
+  const { year, month, day } = civilFromDays(days)
+  return { days, msOfDay, year, month, day, hour: Math.floor(msOfDay / 3_600_000) }
 }
 
 /** `letter` must be a key of `NUMERIC_FIELDS`. Years and weeks differ between the libraries. */
