@@ -272,6 +272,8 @@ export interface AsyncConverter {
     hint?: Schema | null,
   ): Buffer | null | Promise<Buffer | null>
   toConnectData(topic: string, bytes: Buffer | null): SchemaAndValue | Promise<SchemaAndValue>
+  /** @internal Whether `toConnectData` always returns a new schemaless map, and keeps no reference. */
+  readonly sharesNoValue?: boolean
   /** Called when the task has stopped or its worker is killed. It should cancel pending conversions. */
   close?(): void
 }
@@ -290,7 +292,13 @@ export interface HeaderConverter {
 
 /** A single message transform. `apply` returns the new record, or null to drop it. */
 export interface Transform {
-  apply<R extends ConnectRecord>(record: R): R | null
+  apply<R extends ConnectRecord>(
+    record: R,
+    /** @internal Whether nothing else refers to the value, so that a map may be changed in place. */
+    ownsValue?: boolean,
+  ): R | null
+  /** @internal Whether `apply` keeps no reference to a value, and replaces it only with a new one. */
+  readonly sharesNoValue?: boolean
   close?(): void
 }
 

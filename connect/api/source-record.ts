@@ -15,12 +15,13 @@ export type NewSourceRecord = Pick<
  * A `Struct` key or value supplies its own schema; other values are schemaless.
  */
 export function sourceRecord(fields: NewSourceRecord): SourceRecord {
-  const { key = null, value } = fields
+  const { key = null, value, kafkaPartition = null, timestampMs = null, headers = [] } = fields
+  // V8 copies an object much faster at the start of a literal.
   return {
-    kafkaPartition: null,
-    timestampMs: null,
-    headers: [],
     ...fields,
+    kafkaPartition,
+    timestampMs,
+    headers,
     key,
     keySchema: fields.keySchema ?? schemaOf(key),
     valueSchema: fields.valueSchema ?? schemaOf(value),

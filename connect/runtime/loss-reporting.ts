@@ -30,6 +30,7 @@ export function watchConverter(
       fromConnectData: (topic, schema, value, hint) =>
         watch(topic, () => instance.fromConnectData(topic, schema, value, hint)),
       toConnectData: (topic, bytes) => watch(topic, () => instance.toConnectData(topic, bytes)),
+      sharesNoValue: instance.sharesNoValue,
       close: () => instance.close?.(),
     },
   }
@@ -60,7 +61,8 @@ export function watchTransform(
   return {
     className,
     instance: {
-      apply: (record) => watch(record.topic, () => instance.apply(record)),
+      apply: (record, ownsValue) => watch(record.topic, () => instance.apply(record, ownsValue)),
+      sharesNoValue: instance.sharesNoValue,
       close: () => instance.close?.(),
     },
   }

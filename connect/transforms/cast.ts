@@ -24,7 +24,7 @@ import {
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { fieldReader, requireMap, requireStruct } from './requirements.ts'
+import { editableMap, fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
@@ -71,6 +71,7 @@ export const castPlugins = keyValuePlugins(
 )
 
 class Cast implements Transform {
+  readonly sharesNoValue: boolean
   readonly #context: PluginContext
   readonly #side: Side
   readonly #read: ReturnType<typeof fieldReader>
@@ -81,13 +82,14 @@ class Cast implements Transform {
   constructor(config: Config, side: Side, context: PluginContext) {
     this.#context = context
     this.#side = side
+    this.sharesNoValue = side.name === 'value'
     this.#read = fieldReader(config.boolean('replace.null.with.default'))
     const { valueTarget, fields } = parseSpec(config.list('spec'))
     this.#valueTarget = valueTarget
     this.#fields = sortLikeHashMap(new Map(fields), context)
   }
 
-  apply<R extends ConnectRecord>(record: R): R {
+  apply<R extends ConnectRecord>(record: R, ownsValue = false): R {
     const { schema, value } = this.#side.of(record)
     if (value === null) return record
     if (this.#valueTarget !== null) {
@@ -106,7 +108,7 @@ class Cast implements Transform {
     }
     if (schema === null) {
       const source = requireMap(value, PURPOSE)
-      const map = new Map(source)
+      const map = editableMap(source, ownsValue, this.#context)
       for (const [name, target] of this.#fields) {
         map.set(name, cast(getFloatHint(source, name), source.get(name) ?? null, target))
         setFloatHint(map, name, NUMBER_HINTS[target] ?? null)

@@ -10,7 +10,7 @@ import { Schema, optionalSchema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { fieldReader, requireMap, requireStruct } from './requirements.ts'
+import { editableMap, fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
@@ -51,6 +51,7 @@ interface Insertion {
 }
 
 class InsertField implements Transform {
+  readonly sharesNoValue: boolean
   readonly #context: PluginContext
   readonly #side: Side
   readonly #insertions: readonly Insertion[]
@@ -63,6 +64,7 @@ class InsertField implements Transform {
   constructor(config: Config, side: Side, context: PluginContext) {
     this.#context = context
     this.#side = side
+    this.sharesNoValue = side.name === 'value'
     this.#insertions = KINDS.flatMap((kind) => {
       const text = config.nullableString(`${kind}.field`)
       return text === null ? [] : insertionOf(kind, text)
@@ -78,12 +80,12 @@ class InsertField implements Transform {
     this.#read = fieldReader(config.boolean('replace.null.with.default'))
   }
 
-  apply<R extends ConnectRecord>(record: R): R {
+  apply<R extends ConnectRecord>(record: R, ownsValue = false): R {
     const { schema, value } = this.#side.of(record)
     if (value === null) return record
     if (schema === null) {
       const source = requireMap(value, PURPOSE)
-      const map = new Map(source)
+      const map = editableMap(source, ownsValue, this.#context)
       for (const { kind, name, schema: type } of this.#insertions) {
         const inserted = this.#valueOf(kind, record)
         if (inserted !== null) map.set(name, inserted)

@@ -9,7 +9,7 @@ import { FLOAT64_SCHEMA, type Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import { isList, isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { fieldReader, requireMap, requireStruct } from './requirements.ts'
+import { editableMap, fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { nonEmpty, readNames, REPLACE_NULL } from './transform-settings.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
@@ -46,6 +46,7 @@ export const maskFieldPlugins = keyValuePlugins(
 )
 
 class MaskField implements Transform {
+  readonly sharesNoValue: boolean
   readonly #context: PluginContext
   readonly #side: Side
   readonly #fields: ReadonlySet<string>
@@ -55,6 +56,7 @@ class MaskField implements Transform {
   constructor(config: Config, side: Side, context: PluginContext) {
     this.#context = context
     this.#side = side
+    this.sharesNoValue = side.name === 'value'
     const names = readNames(config, 'fields', context)
     // Kafka adds missing fields in the order of a HashSet.
     this.#fields = context.strict === true ? new Set(namesInHashOrder([...names])) : names
@@ -64,11 +66,11 @@ class MaskField implements Transform {
   }
 
   /** Unlike most transforms, this one fails on a null value, as it does in Kafka. */
-  apply<R extends ConnectRecord>(record: R): R {
+  apply<R extends ConnectRecord>(record: R, ownsValue = false): R {
     const { schema, value } = this.#side.of(record)
     if (schema === null) {
       const source = requireMap(value, PURPOSE)
-      const map = new Map(source)
+      const map = editableMap(source, ownsValue, this.#context)
       for (const name of this.#fields) {
         const item = source.get(name) ?? null
         const isFloat = typeof item === 'number' && !isIntegral(item)

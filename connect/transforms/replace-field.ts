@@ -40,6 +40,7 @@ function validateRenames(value: ConfigValue): string | null {
 }
 
 class ReplaceField implements Transform {
+  readonly sharesNoValue: boolean
   readonly #context: PluginContext
   readonly #side: Side
   readonly #exclude: ReadonlySet<string>
@@ -51,6 +52,7 @@ class ReplaceField implements Transform {
   constructor(config: Config, side: Side, context: PluginContext) {
     this.#context = context
     this.#side = side
+    this.sharesNoValue = side.name === 'value'
     this.#exclude = readNames(config, 'exclude', context)
     this.#include = readNames(config, 'include', context)
     this.#renames = new Map(

@@ -22,6 +22,15 @@ export function requireMap(value: Value, purpose: string): ReadonlyMap<Value, Va
   )
 }
 
+/** Returns the map itself or a copy. Strict mode derives the order of a copy from its source. */
+export function editableMap(
+  source: ReadonlyMap<Value, Value>,
+  isOwned: boolean,
+  context: PluginContext,
+): Map<Value, Value> {
+  return isOwned && context.strict !== true ? (source as Map<Value, Value>) : new Map(source)
+}
+
 /** Returns a field getter that honours `replace.null.with.default` (KIP-1040). */
 export function fieldReader(replacesNull: boolean): (struct: Struct, name: string) => Value {
   return replacesNull

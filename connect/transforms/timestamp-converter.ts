@@ -23,7 +23,7 @@ import { optionalSchema, Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { ConnectError, DataError } from '../api/errors.ts'
-import { fieldReader, requireMap, requireStruct } from './requirements.ts'
+import { editableMap, fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
 import { compileDatePattern, REPLACE_NULL } from './transform-settings.ts'
@@ -70,6 +70,7 @@ export const timestampConverterPlugins = keyValuePlugins(
 )
 
 class TimestampConverter implements Transform {
+  readonly sharesNoValue: boolean
   readonly #context: PluginContext
   readonly #side: Side
   readonly #field: string
@@ -83,6 +84,7 @@ class TimestampConverter implements Transform {
   constructor(config: Config, side: Side, context: PluginContext) {
     this.#context = context
     this.#side = side
+    this.sharesNoValue = side.name === 'value'
     this.#field = config.string('field')
     this.#target = config.string('target.type') as TimestampType
     this.#patternText = config.string('format')
@@ -91,9 +93,9 @@ class TimestampConverter implements Transform {
     this.#read = fieldReader(config.boolean('replace.null.with.default'))
   }
 
-  apply<R extends ConnectRecord>(record: R): R {
+  apply<R extends ConnectRecord>(record: R, ownsValue = false): R {
     const { schema, value } = this.#side.of(record)
-    if (schema === null) return this.#applySchemaless(record, value)
+    if (schema === null) return this.#applySchemaless(record, value, ownsValue)
     if (this.#field === '') {
       const converted = this.#convert(value, typeFromSchema(schema))
       return this.#side.replace(record, targetSchema(this.#target, schema.isOptional), converted)
@@ -104,7 +106,7 @@ class TimestampConverter implements Transform {
     return this.#side.replace(record, changed, result)
   }
 
-  #applySchemaless<R extends ConnectRecord>(record: R, value: Value): R {
+  #applySchemaless<R extends ConnectRecord>(record: R, value: Value, ownsValue: boolean): R {
     if (value === null) return record
     if (this.#field === '') {
       const converted = this.#convertSchemaless(value, getNumberHint(record, this.#side.name))
@@ -113,7 +115,7 @@ class TimestampConverter implements Transform {
     const source = requireMap(value, PURPOSE)
     const item = source.get(this.#field) ?? null
     const converted = this.#convertSchemaless(item, getNumberHint(source, this.#field))
-    const map = new Map(source).set(this.#field, converted)
+    const map = editableMap(source, ownsValue, this.#context).set(this.#field, converted)
     sortLikeHashMap(map, this.#context, capacityOfCopy(source))
     return this.#side.replace(record, null, map)
   }

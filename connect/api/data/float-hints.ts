@@ -42,13 +42,17 @@ export function copyFloatHint(from: object, fromSlot: Value, to: object, toSlot:
 /** Keeps the hints of numbers that stayed in place when a transform copied a record or map. */
 export function inheritFloatHints(before: ConnectRecord, after: ConnectRecord): void {
   inherit(before, after)
-  if (isMap(before.key) && isMap(after.key)) inherit(before.key, after.key)
-  if (isMap(before.value) && isMap(after.value)) inherit(before.value, after.value)
+  inheritInMap(before.key, after.key)
+  inheritInMap(before.value, after.value)
 }
 
 /** The schema with which to format a record's key or value. */
 export function formattingSchema(record: ConnectRecord, part: 'key' | 'value'): Schema | null {
   return (part === 'key' ? record.keySchema : record.valueSchema) ?? getFloatHint(record, part)
+}
+
+function inheritInMap(from: Value, to: Value): void {
+  if (from !== to && isMap(from) && isMap(to)) inherit(from, to)
 }
 
 function inherit(from: object, to: object): void {

@@ -23,6 +23,7 @@ export function narrowInteger(
 ): number | bigint {
   if (value instanceof Decimal) return plainInteger(BigInt.asIntN(bits, integerPart(value)))
   if (typeof value === 'bigint') return plainInteger(BigInt.asIntN(bits, value))
+  if ((value | 0) === value) return bits === 64 ? value | 0 : (value << (32 - bits)) >> (32 - bits)
   if (!isFloat) return plainInteger(BigInt.asIntN(bits, BigInt(value)))
   if (Number.isNaN(value)) return 0
   const truncated = Math.trunc(value)

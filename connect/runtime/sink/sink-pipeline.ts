@@ -16,6 +16,8 @@ export interface SinkWork {
   /** Set after conversion, and reset to null if a transform drops the record. */
   record: SinkRecord | null
   isConverted: boolean
+  /** Whether only `record` refers to its value, so that a transform need not copy a map. */
+  ownsValue: boolean
 }
 
 const NO_HEADERS: SinkRecord['headers'] = []
@@ -28,6 +30,7 @@ export function sinkWork(raw: ConsumerRecord): SinkWork {
     headers: NO_HEADERS,
     record: null,
     isConverted: false,
+    ownsValue: false,
   }
 }
 
@@ -42,9 +45,13 @@ export const sinkDescriber: RecordDescriber<SinkWork> = {
   raw: ({ raw }) => raw,
 }
 
-/** Returns the stages in Kafka's order: key, value and header converters, then transforms. */
+/**
+ * Returns the stages in Kafka's order: key, value and header converters, then transforms. With
+ * `changesInPlace`, a stage may change the value in the record of the stage before it.
+ */
 export function sinkStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
+  changesInPlace = false,
 ): readonly ProcessingStage<SinkWork>[] {
   const { keyConverter, valueConverter, headerConverter } = options
   const transforms = options.transforms.map(
@@ -53,9 +60,14 @@ export function sinkStages(
       className,
       apply: (work) => {
         const before = work.record ?? assemble(work)
-        work.record = it.apply(before)
-        if (work.record !== null) inheritFloatHints(before, work.record)
-        return work.record !== null
+        const staysPrivate = changesInPlace && it.sharesNoValue === true
+        work.ownsValue &&= staysPrivate
+        work.record = it.apply(before, work.ownsValue)
+        if (work.record === null) return false
+
+        work.ownsValue ||= staysPrivate && work.record.value !== before.value
+        inheritFloatHints(before, work.record)
+        return true
       },
     }),
   )
@@ -93,6 +105,7 @@ export function sinkStages(
         }
         work.record = assemble(work)
         work.isConverted = true
+        work.ownsValue = valueConverter.instance.sharesNoValue === true
         return true
       },
     },

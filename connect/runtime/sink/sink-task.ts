@@ -55,7 +55,7 @@ export class RunningSinkTask implements RunningTask {
     const { errors, clock, log, task, consumer, operator, metrics, lifecycle } = options
     const isReporting = options.deadLetters !== null || errors.isLogged
     this.#errant = isReporting ? new ErrantRecords(operator, options) : null
-    this.#stages = sinkStages(options)
+    this.#stages = sinkStages(options, true)
     this.#nextCommitMs = clock.monoMs() + options.commitIntervalMs
     this.#committer = new SinkCommitter({
       task,
@@ -155,6 +155,8 @@ export class RunningSinkTask implements RunningTask {
     const batch: SinkRecord[] = []
     const topics = new Set<string>()
     let lastTopic: string | null = null
+    /** The last record that was converted, whose offset is not yet marked as pending. */
+    let last: ConsumerRecord | null = null
     for (const raw of records) {
       if (raw.timestampMs > Number.MAX_SAFE_INTEGER)
         reportLoss(`In topic "${raw.topic}", ${ROUNDED_TIMESTAMP}`)
@@ -171,11 +173,18 @@ export class RunningSinkTask implements RunningTask {
         batch.push(work.record)
         this.#errant?.track(work.record, raw)
       }
-      this.#offsets.markPending(raw.topic, raw.partition, raw.offset + 1)
+      if (last !== null && (last.partition !== raw.partition || last.topic !== raw.topic))
+        this.#markPending(last)
+      last = raw
     }
+    if (last !== null) this.#markPending(last)
     for (const topic of topics) onTopicUsed(topic)
     if (records.length > 0) metrics.consumed(records.length, batch.length)
     return batch
+  }
+
+  #markPending({ topic, partition, offset }: ConsumerRecord): void {
+    this.#offsets.markPending(topic, partition, offset + 1)
   }
 
   async #put(): Promise<void> {
