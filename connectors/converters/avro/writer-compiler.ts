@@ -1,13 +1,13 @@
 import {
   DataError,
   DECIMAL_NAME,
+  fieldValuesOf,
   isList,
   isMap,
   logicalTypeOf,
   sameSchema,
   schemaText,
   Struct,
-  type Field,
   type Schema,
   type Value,
 } from '../../../connect/api/index.ts'
@@ -41,10 +41,15 @@ import {
 /** Throws `ValueError`. */
 export type WriteAvro = (writer: BinaryWriter, value: Value) => void
 
+interface SourceField {
+  readonly schema: Schema
+  readonly index: number
+}
+
 interface FieldWriter {
   readonly name: string
-  /** Null if the struct lacks the field, so that `write` writes Avro's default. */
-  readonly source: Field | null
+  /** The struct's field. Null if it lacks one, so that `write` writes Avro's default. */
+  readonly index: number | null
   readonly replacement: Value
   readonly write: WriteAvro
 }
@@ -176,7 +181,10 @@ export class WriterCompiler {
 
   #struct(schema: Schema, type: RecordType): WriteAvro {
     const sources = new Map(
-      schema.fields.map((each) => [scrubName(each.name, this.#settings), each]),
+      schema.fields.map((each, index) => [
+        scrubName(each.name, this.#settings),
+        { schema: each.schema, index },
+      ]),
     )
     const fields = [...type.fields.values()].map((field) => {
       try {
@@ -186,10 +194,10 @@ export class WriterCompiler {
       }
     })
     return (writer, value) => {
-      const struct = checkStruct(schema, value)
-      for (const { name, source, replacement, write } of fields) {
+      const values = fieldValuesOf(checkStruct(schema, value))
+      for (const { name, index, replacement, write } of fields) {
         try {
-          write(writer, source && (struct.getWithoutDefault(source.name) ?? replacement))
+          write(writer, index === null ? null : (values[index] ?? replacement))
         } catch (error) {
           throw within(name, error)
         }
@@ -197,12 +205,12 @@ export class WriterCompiler {
     }
   }
 
-  #field(field: AvroField, sources: ReadonlyMap<string, Field>): FieldWriter {
+  #field(field: AvroField, sources: ReadonlyMap<string, SourceField>): FieldWriter {
     const { name, type, aliases, defaultValue } = field
     const [source] = [name, ...aliases].flatMap((each) => sources.get(each) ?? [])
     if (source !== undefined) {
       const write = this.compile(source.schema, type)
-      return { name, source, replacement: this.#replacement(source.schema), write }
+      return { name, index: source.index, replacement: this.#replacement(source.schema), write }
     }
     const bytes = defaultValue === undefined ? null : encodeDefault(type, defaultValue)
     const missing = 'the struct lacks this field, which has no default'
@@ -212,7 +220,7 @@ export class WriterCompiler {
       if (bytes === null) throw new ValueError(missing)
       writer.fixed(bytes)
     }
-    return { name, source: null, replacement: null, write }
+    return { name, index: null, replacement: null, write }
   }
 
   /** The value to write for a field that is null. */

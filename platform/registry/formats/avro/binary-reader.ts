@@ -12,6 +12,8 @@ import { ValueError } from './value-error.ts'
 // Nulls and empty records occupy no bytes, so the size of a payload does not bound its values.
 const BASE_VALUES = 500_000
 const VALUES_PER_BYTE = 3
+/** A slice keeps the text of its whole payload alive. */
+const MAX_SLICED_BYTES = 512
 
 /** Reads Avro's binary encoding from untrusted bytes. The methods throw `ValueError`. */
 export class BinaryReader {
@@ -19,6 +21,8 @@ export class BinaryReader {
   #position: number
   #valuesLeft: number
   #depth = 0
+  /** The payload as Latin-1. Slicing it is cheaper than decoding each short string. */
+  #text: string | null = null
 
   constructor(bytes: Buffer, offset: number) {
     this.#bytes = bytes
@@ -75,6 +79,10 @@ export class BinaryReader {
 
   string(): string {
     const start = this.#advance(this.int())
+    if (this.#bytes.length <= MAX_SLICED_BYTES && isAscii(this.#bytes, start, this.#position)) {
+      return (this.#text ??= this.#bytes.toString('latin1')).slice(start, this.#position)
+    }
+
     const text = this.#bytes.toString(undefined, start, this.#position)
     if (!hasReplacedBytes(text, this.#bytes, start, this.#position) || acceptLoss(INVALID_UTF8))
       return text
@@ -158,4 +166,9 @@ export class BinaryReader {
     this.#position += size
     return start
   }
+}
+
+function isAscii(bytes: Buffer, start: number, end: number): boolean {
+  for (let at = start; at < end; at += 1) if ((bytes[at] ?? 0) > 0x7f) return false
+  return true
 }

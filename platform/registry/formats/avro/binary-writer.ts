@@ -12,6 +12,8 @@ const INITIAL_BYTES = 1024
 const MAX_RETAINED_BYTES = 1024 * 1024
 const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024
 const MAX_VARINT_BYTES = 10
+/** The longest string whose length takes one byte. */
+const MAX_SHORT_LENGTH = 63
 
 /** Writes Avro's binary encoding to a growing buffer. The caller validates the types. */
 export class BinaryWriter {
@@ -67,6 +69,7 @@ export class BinaryWriter {
   }
 
   string(value: string): void {
+    if (value.length <= MAX_SHORT_LENGTH && this.#shortAscii(value)) return
     if (!canEncode(value)) throw new ValueError('the string has an unpaired surrogate')
     // avsc would write a lone surrogate as invalid UTF-8. Java writes a question mark.
     const text = value.isWellFormed() ? value : value.replaceAll(/\p{Cs}/gu, '?')
@@ -88,6 +91,20 @@ export class BinaryWriter {
   /** Starts an array or map of `count` items. `long(0)` ends it. */
   block(count: number): void {
     if (count > 0) this.long(count)
+  }
+
+  /** Writes nothing and returns false unless the text is ASCII. */
+  #shortAscii(text: string): boolean {
+    const tap = this.#reserve(1 + text.length)
+    const { buf, pos } = tap
+    for (let at = 0; at < text.length; at += 1) {
+      const code = text.charCodeAt(at)
+      if (code > 0x7f) return false
+      buf[pos + 1 + at] = code
+    }
+    buf[pos] = 2 * text.length
+    tap.pos = pos + 1 + text.length
+    return true
   }
 
   #reserve(bytes: number): Tap {
