@@ -179,8 +179,12 @@ export class JsonWriter {
   }
 
   #list(schema: Schema | null, items: readonly Value[]): string {
-    const texts = items.map((item, at) => this.value(schema ?? getFloatHint(items, at), item))
-    return `[${texts.join(',')}]`
+    let text = '['
+    for (let at = 0; at < items.length; at += 1) {
+      if (at > 0) text += ','
+      text += this.value(schema ?? getFloatHint(items, at), items[at] as Value)
+    }
+    return `${text}]`
   }
 
   /** Writes an object if all keys are strings, otherwise an array of pairs. */

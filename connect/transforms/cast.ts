@@ -45,6 +45,7 @@ const OUTPUTS = [
 const INPUTS: readonly SchemaType[] = [...OUTPUTS, 'BYTES']
 const ALL_TYPES: ReadonlySet<string> = new Set([...INPUTS, 'ARRAY', 'MAP', 'STRUCT'])
 const BITS = { INT8: 8, INT16: 16, INT32: 32, INT64: 64 } as const
+const LIMITS = { INT8: 2 ** 7, INT16: 2 ** 15, INT32: 2 ** 31, INT64: 2 ** 63 } as const
 const NUMBER_HINTS: Readonly<Partial<Record<Target, Schema>>> = {
   INT8: INT8_SCHEMA,
   INT16: INT16_SCHEMA,
@@ -241,7 +242,7 @@ function isOutOfRange(value: Value, target: Exclude<Target, 'STRING'>): boolean 
   if (target === 'FLOAT32') return exceedsFloat(toDouble(value))
   if (typeof value === 'string') return false
   const integer = typeof value === 'bigint' ? value : Math.trunc(toDouble(value))
-  const limit = 2 ** (BITS[target] - 1)
+  const limit = LIMITS[target]
   return !(integer >= -limit && integer < limit)
 }
 
