@@ -15,7 +15,6 @@ const FLAGS = {
     '--heap-growing-percent=50',
   ],
   worker: [
-    '--semi-space-growth-factor=1',
     // Queued records outlive the young generation. With less room, full collections add half the CPU time.
     '--heap-growing-percent=150',
     // Unacknowledged records look long-lived, so V8 would allocate later ones in the old generation.
@@ -24,6 +23,8 @@ const FLAGS = {
   // Mirrored records are short-lived, so a larger young generation saves a quarter of the CPU time.
   mirror: ['--heap-growing-percent=150', '--no-allocation-site-pretenuring'],
 }
+/** A task's batch must fit, or every record is promoted and collections take most of the CPU time. */
+const WORKER_SEMI_SPACE_BYTES = 16 * 2 ** 20
 const OWN_CHOICE = /--(max|min)[-_]semi[-_]space[-_]size/
 
 /** Trades CPU time for lower memory use, unless the user has sized the young generation. */
@@ -36,4 +37,22 @@ export function keepHeapSmall(role: keyof typeof FLAGS): void {
   saveCodeCache()
   process.getBuiltinModule('node:module').flushCompileCache()
   process.getBuiltinModule('node:v8').setFlagsFromString(FLAGS[role].join(' '))
+  if (role === 'worker') limitSemiSpace(WORKER_SEMI_SPACE_BYTES)
+}
+
+/**
+ * V8 reads `--max-semi-space-size` only at start-up, so this stops the growth at the limit instead.
+ * It allows growth again later, because V8 shrinks the young generation of an idle process.
+ */
+function limitSemiSpace(limitBytes: number): void {
+  const v8 = process.getBuiltinModule('node:v8')
+  let factor = 2
+  const observer = new PerformanceObserver(() => {
+    const young = v8.getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')
+    const capacity = young === undefined ? 0 : young.space_used_size + young.space_available_size
+    const wanted = 2 * capacity <= limitBytes ? 2 : 1
+    if (wanted !== factor) v8.setFlagsFromString(`--semi-space-growth-factor=${wanted}`)
+    factor = wanted
+  })
+  observer.observe({ type: 'gc' })
 }

@@ -8,6 +8,8 @@ import { ConnectError } from '../api/errors.ts'
 export const HEARTBEAT_MS = 500
 /** The time allowed for a thread to load its modules. */
 const START_MS = 60_000
+/** A semi-space of 8 MiB. By default, the young generation of each busy thread grows much larger. */
+const LIMITS = { maxYoungGenerationSizeMb: 24 }
 
 export interface WatchedThreadOptions<Received> {
   /** The thread's entry point in this folder, without the extension. */
@@ -34,7 +36,11 @@ export class WatchedThread<Sent, Received> {
   constructor(options: WatchedThreadOptions<Received>) {
     this.#options = options
     const { entry, data, onMessage, blockTimeoutMs } = options
-    this.#thread = new Worker(fileOf(entry), { workerData: data, name: 'connect' })
+    this.#thread = new Worker(fileOf(entry), {
+      workerData: data,
+      name: 'connect',
+      resourceLimits: LIMITS,
+    })
     this.#thread.on('message', (message: Received) => {
       this.#missedHeartbeats = 0
       this.#limitMs = blockTimeoutMs
