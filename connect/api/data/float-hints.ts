@@ -13,7 +13,27 @@ interface Hint {
 }
 
 /** A slot is a map key, an array index or a property name. */
-const hints = new WeakMap<object, Map<Value, Hint>>()
+type Hints = Map<Value, Hint>
+
+const hintsByHolder = new WeakMap<object, Hints>()
+
+/** A constructor that returns its argument makes a subclass add its fields to that object. */
+const Itself = function (map: object) {
+  return map
+} as unknown as new (map: object) => object
+
+/** Keeps a map's hints in a private field, because a WeakMap entry per record slows down collections. */
+class MapHints extends Itself {
+  readonly #hints: Hints = new Map()
+
+  static of(map: object): Hints | undefined {
+    return #hints in map ? map.#hints : undefined
+  }
+
+  static add(map: object): Hints {
+    return new MapHints(map).#hints
+  }
+}
 
 /** The float schema of the schemaless number in a slot, or null if it is not known as a float. */
 export function getFloatHint(holder: object, slot: Value): Schema | null {
@@ -23,7 +43,7 @@ export function getFloatHint(holder: object, slot: Value): Schema | null {
 
 /** Like `getFloatHint`, for a format that also tells an int32 from an int64. */
 export function getNumberHint(holder: object, slot: Value): Schema | null {
-  const hint = hints.get(holder)?.get(slot)
+  const hint = hintsOf(holder)?.get(slot)
   return hint !== undefined && Object.is(hint.value, readSlot(holder, slot)) ? hint.schema : null
 }
 
@@ -31,12 +51,13 @@ export function getNumberHint(holder: object, slot: Value): Schema | null {
 export function setFloatHint(holder: object, slot: Value, schema: Schema | null): void {
   const value = readSlot(holder, slot)
   if (typeof value !== 'number') return
-  hints.set(holder, (hints.get(holder) ?? new Map<Value, Hint>()).set(slot, { value, schema }))
+  const hints = hintsOf(holder) ?? addHints(holder)
+  hints.set(slot, { value, schema })
 }
 
 /** Call after moving a value from one slot to another. */
 export function copyFloatHint(from: object, fromSlot: Value, to: object, toSlot: Value): void {
-  if (hints.has(from)) setFloatHint(to, toSlot, getNumberHint(from, fromSlot))
+  if (hintsOf(from) !== undefined) setFloatHint(to, toSlot, getNumberHint(from, fromSlot))
 }
 
 /** Keeps the hints of numbers that stayed in place when a transform copied a record or map. */
@@ -56,8 +77,22 @@ function inheritInMap(from: Value, to: Value): void {
 }
 
 function inherit(from: object, to: object): void {
-  const inherited = from === to ? undefined : hints.get(from)
-  if (inherited !== undefined) hints.set(to, new Map([...inherited, ...(hints.get(to) ?? [])]))
+  const inherited = from === to ? undefined : hintsOf(from)
+  if (inherited === undefined) return
+
+  const own = hintsOf(to) ?? addHints(to)
+  for (const [slot, hint] of inherited) if (!own.has(slot)) own.set(slot, hint)
+}
+
+function hintsOf(holder: object): Hints | undefined {
+  return (holder instanceof Map ? MapHints.of(holder) : undefined) ?? hintsByHolder.get(holder)
+}
+
+function addHints(holder: object): Hints {
+  if (holder instanceof Map && Object.isExtensible(holder)) return MapHints.add(holder)
+  const hints: Hints = new Map()
+  hintsByHolder.set(holder, hints)
+  return hints
 }
 
 function readSlot(holder: object, slot: Value): unknown {
