@@ -49,8 +49,8 @@ const NAMES = [...WORKLOADS.map(({ id }) => id), 'start', 'assignment']
 const QUICK = { records: 20_000, warmUp: 1, pairs: 1 }
 
 const { names, options } = parseMeasurements<typeof QUICK>('connect', NAMES, QUICK, [
-  countOption('--records <n>', 'Avro records per run; half as many of the others', 600_000),
-  countOption('--warm-up <n>', 'the least number of pairs that are not measured', 6),
+  countOption('--records <n>', 'Avro records per run; half as many of the others', 250_000),
+  countOption('--warm-up <n>', 'the least number of pairs that are not measured', 5),
   countOption('--pairs <n>', 'measured pairs of runs', 5),
   jsonOption(),
 ])

@@ -27,7 +27,7 @@ const SCRIPTS = {
   topics: 'CPU time of one k.produce to each of 100 and 1,000 replicated topics',
   recovery: 'Recovery of a large log after SIGKILL',
   groups: 'Time until a large consumer group is stable',
-  connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
+  connect: 'Steady-state throughput, memory and startup of Connect workers, against Java',
   connectors: 'CDC against Debezium and MongoDB Kafka Connector, and sinks against bare drivers',
   check: 'Time of kafkette connect check on 100 files',
   mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
