@@ -103,9 +103,9 @@ class JsonConverter extends DataConverter {
   readonly #payloadReaderOf = cacheByIdentity(
     (schema: Schema) => new PayloadReader(schema, this.#replacesNull),
   )
-  /** Returns `{"schema":...,"payload":`. */
+  /** Returns `{"schema":...,"payload":`. A Buffer would keep a whole slab of Node's pool alive. */
   readonly #envelopeOf = cacheByIdentity((schema: Schema) =>
-    Buffer.from(`{"schema":${this.#writer.schema(schema)},"payload":`),
+    new TextEncoder().encode(`{"schema":${this.#writer.schema(schema)},"payload":`),
   )
   readonly #schemas = new Map<string, Schema | null>()
   /** The previous record's envelope. Consecutive records usually share a schema. */

@@ -27,14 +27,14 @@ const LITERALS = [null, true, false].map((value) => ({
  * is invalid or unusual, such as a number that a double cannot hold.
  */
 export class JsonScanner {
-  #bytes: Buffer = Buffer.alloc(0)
-  #text = ''
-  #start = 0
-  #at = 0
+  readonly #bytes: Buffer
+  readonly #text: string
+  readonly #start: number
+  #at: number
   #hasFraction = false
 
   /** `text` is the decoded form of `bytes` from `start` on. Bytes are faster to scan, and text to slice. */
-  reset(bytes: Buffer, text: string, start = 0): void {
+  constructor(bytes: Buffer, text: string, start = 0) {
     this.#bytes = bytes
     this.#text = text
     this.#start = start

@@ -22,7 +22,6 @@ const MAX_BYTES = 50_000
 type Read = (scanner: JsonScanner) => Value | undefined
 
 export class PayloadReader {
-  readonly #scanner = new JsonScanner()
   readonly #read: Read
 
   constructor(schema: Schema, replacesNull: boolean) {
@@ -35,8 +34,7 @@ export class PayloadReader {
     const text = bytes.toString(undefined, start)
     if (text.includes('\uFFFD')) return undefined
 
-    const scanner = this.#scanner
-    scanner.reset(bytes, text, start)
+    const scanner = new JsonScanner(bytes, text, start)
     const value = this.#read(scanner)
     return scanner.accept(CLOSE_BRACE) && scanner.isAtEnd ? value : undefined
   }

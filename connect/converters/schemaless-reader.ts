@@ -29,7 +29,7 @@ interface Key {
  * invalid or unusual, such as an exponent or a repeated key. The caller then takes the general path.
  */
 export class SchemalessReader {
-  readonly #scanner = new JsonScanner()
+  #scanner = new JsonScanner(Buffer.alloc(0), '')
   /** The first key that was seen at each position. A map need not hash a reused string again. */
   readonly #keys: Key[] = []
   #keyCount = 0
@@ -37,7 +37,7 @@ export class SchemalessReader {
   /** `text` is the decoded form of `bytes`. */
   read(bytes: Buffer, text: string): Value | undefined {
     if (bytes.length > MAX_BYTES) return undefined
-    this.#scanner.reset(bytes, text)
+    this.#scanner = new JsonScanner(bytes, text)
     this.#keyCount = 0
 
     const map = this.#scanner.accept(OPEN_BRACE) ? this.#readMap() : undefined
