@@ -2,9 +2,9 @@
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { build } from 'rolldown'
-import { downloadJars } from '../../fixture/launch/apache-kafka/jars.ts'
 import type { ApacheKafka } from '../../fixture/launch/index.ts'
 import { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
+import { serverJars } from '../../fixture/launch/servers/index.ts'
 import { BUILT_MAIN } from '../support/contenders.ts'
 import { countingSink, orderSource } from './connectors.ts'
 import { APICURIO_CONVERTER } from './workloads.ts'
@@ -47,9 +47,7 @@ export async function compileJavaPlugins(kafka: ApacheKafka, directory: string):
   await new LaunchedProcess([...javac, '-cp', classPath, '-d', classes, source]).succeeded()
 
   const plugins = join(directory, 'plugins')
-  const pom = join(import.meta.dirname, 'apicurio-pom.xml')
-  const jars = await downloadJars(pom, 'Apicurio converter', process.env, console.error)
-  cpSync(jars, join(plugins, 'bench'), { recursive: true })
+  cpSync(await serverJars('apicurio'), join(plugins, 'bench'), { recursive: true })
   const jar = [kafka.java, '--module', 'jdk.jartool/sun.tools.jar.Main', '--create'] as const
   const file = join(plugins, 'bench/connectors.jar')
   await new LaunchedProcess([...jar, '--file', file, '-C', classes, '.']).succeeded()
