@@ -25,7 +25,7 @@ const CHOICES: readonly (readonly [string, Properties])[] = [
 
 function createTransform([name, settings]: readonly [string, Properties]): Transform {
   const plugin = transformPlugins.find(({ className }) => className.endsWith(`.${name}`))!
-  return plugin.create(settings, { warn: () => undefined })
+  return plugin.create(settings, { warn: () => undefined }) as Transform
 }
 
 /** Shows the order of a map's entries and the types of its numbers. */
