@@ -29,6 +29,7 @@ export class ProducerBatch {
   /** The distance to the next batch's ordinal. */
   #ordinalSpan = 1
   #callbacks: SendDone[] = []
+  #contexts: unknown[] = []
   #timestampsMs: TimestampMs[] = []
   /** The garbage collector would spend more on waiting record objects than encoding them costs. */
   readonly #encoder = new BatchEncoder()
@@ -92,9 +93,10 @@ export class ProducerBatch {
   tryAppend(record: PreparedRecord, limitBytes: number): boolean {
     if (!this.#isOpen) return false
     if (this.recordCount > 0 && this.#sizeBytes + record.sizeBytes > limitBytes) return false
-    this.#encoder.append(record.input, record.input.timestampMs)
+    this.#encoder.append(record, record.timestampMs)
     this.#callbacks.push(record.done)
-    this.#timestampsMs.push(record.input.timestampMs)
+    this.#contexts.push(record.context)
+    this.#timestampsMs.push(record.timestampMs)
     this.#sizeBytes += record.sizeBytes
     return true
   }
@@ -121,17 +123,20 @@ export class ProducerBatch {
   complete(baseOffset: Offset, logAppendTimeMs: TimestampMs): void {
     this.#markDone()
     const { topic, partition } = this
-    this.#callbacks.forEach((done, index) => {
+    for (let index = 0; index < this.recordCount; index += 1) {
+      const done = this.#callbacks[index] as SendDone
       const offset = baseOffset < 0 ? -1 : baseOffset + index
       const timestampMs = logAppendTimeMs < 0 ? (this.#timestampsMs[index] ?? -1) : logAppendTimeMs
-      done(null, { topic, partition, offset, timestampMs })
-    })
+      done(null, { topic, partition, offset, timestampMs }, this.#contexts[index])
+    }
   }
 
   /** `errorOf` can return a different error for each record (KIP-467). */
   fail(errorOf: (index: number) => Error): void {
     this.#markDone()
-    for (const [index, done] of this.#callbacks.entries()) done(errorOf(index), null)
+    for (const [index, done] of this.#callbacks.entries()) {
+      done(errorOf(index), null, this.#contexts[index])
+    }
   }
 
   /** Hands the records over to two closed batches, which keep their sequence numbers. */
@@ -150,6 +155,7 @@ export class ProducerBatch {
       part.#ordinalSpan = span
       for (const record of records.slice(from, to)) part.#encoder.append(record, record.timestampMs)
       part.#callbacks = this.#callbacks.slice(from, to)
+      part.#contexts = this.#contexts.slice(from, to)
       part.#timestampsMs = this.#timestampsMs.slice(from, to)
       part.#sizeBytes += bytesBefore(to) - bytesBefore(from)
       part.#isOpen = false

@@ -5,7 +5,7 @@ import type { Cluster } from '../network/cluster.ts'
 import { KafkaError } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
-import type { PreparedRecord } from './producer-record.ts'
+import { failRecord, type PreparedRecord } from './producer-record.ts'
 
 interface Waiting {
   readonly record: PreparedRecord
@@ -51,7 +51,7 @@ export class ProducerIntake {
 
   add(record: PreparedRecord): void {
     const { bufferBytes, maxBlockMs } = this.#options
-    const queue = this.#byTopic.get(record.topic)
+    const queue = this.#byTopic.size === 0 ? undefined : this.#byTopic.get(record.topic)
     const topic = queue === undefined ? this.#topicOf(record) : null
     if (topic !== null && this.#spaceQueue.length === 0 && this.#hasSpace(record)) {
       return this.#accept(record, topic)
@@ -138,13 +138,8 @@ export class ProducerIntake {
       this.#waitingBytes -= head.record.sizeBytes
       const topic = this.#options.cluster.metadata.topic(head.record.topic)
       if (topic === null || topic.partitions.length < minPartitionCount(head.record)) {
-        head.record.done(
-          new KafkaError(
-            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-            `topic "${head.record.topic}" was deleted`,
-          ),
-          null,
-        )
+        const message = `topic "${head.record.topic}" was deleted`
+        failRecord(head.record, new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message))
       } else this.#accept(head.record, topic)
       head = this.#spaceQueue[0]
     }
@@ -189,11 +184,11 @@ export class ProducerIntake {
 
   #fail(waiting: Waiting, error: Error): void {
     this.#waitingBytes -= waiting.record.sizeBytes
-    waiting.record.done(error, null)
+    failRecord(waiting.record, error)
   }
 
   #later(record: PreparedRecord, error: Error): void {
-    this.#options.cluster.ports.clock.after(0, 'client.refused', () => record.done(error, null))
+    this.#options.cluster.ports.clock.after(0, 'client.refused', () => failRecord(record, error))
   }
 
   #nowMs(): number {

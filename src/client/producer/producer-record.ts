@@ -40,24 +40,31 @@ export interface RecordMetadata {
   readonly timestampMs: TimestampMs
 }
 
-export type SendDone = (error: Error | null, metadata: RecordMetadata | null) => void
+/** `context` is the value that was passed to `produce` with the record. */
+export type SendDone<Context = unknown> = (
+  error: Error | null,
+  metadata: RecordMetadata | null,
+  context: Context,
+) => void
 
 /** A serialized record that is ready to be batched. */
-export interface PreparedRecord {
+export interface PreparedRecord extends RecordInput {
   readonly topic: string
   readonly partition: number | null
   readonly partitionerName?: PartitionerName
-  readonly input: RecordInput & { readonly timestampMs: TimestampMs }
+  readonly timestampMs: TimestampMs
   /** An upper bound on the record's size in a batch. */
   readonly sizeBytes: number
   readonly maxBatchBytes?: number
   readonly done: SendDone
+  readonly context?: unknown
 }
 
 export function prepareRecord(
   record: ProducerRecord,
-  nowMs: TimestampMs,
+  timestampMs: TimestampMs,
   done: SendDone,
+  context: unknown,
 ): PreparedRecord {
   const key = bytesOf(record.key ?? null)
   const value = bytesOf(record.value)
@@ -72,11 +79,20 @@ export function prepareRecord(
     topic: record.topic,
     partition: record.partition ?? null,
     partitionerName: record.partitionerName,
-    input: { key, value, headers, timestampMs: record.timestampMs ?? nowMs },
+    key,
+    value,
+    headers,
+    timestampMs,
     sizeBytes,
     maxBatchBytes: record.maxBatchBytes,
     done,
+    context,
   }
+}
+
+/** Fails a record that has not reached a batch. */
+export function failRecord({ done, context }: PreparedRecord, error: Error): void {
+  done(error, null, context)
 }
 
 function prepareHeader({ key, value }: ProducerHeader): RecordHeader {

@@ -17,10 +17,12 @@ import type { ConsumerGroupMetadata, OffsetAndMetadata } from '../consumer/group
 import { KafkaError } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
+import { IncompleteSends } from './incomplete-sends.ts'
 import type { Codec } from './producer-batch.ts'
 import { ProducerIdentity, type ProducerIds } from './producer-identity.ts'
 import { ProducerIntake } from './producer-intake.ts'
 import {
+  failRecord,
   prepareRecord,
   type PreparedRecord,
   type ProducerRecord,
@@ -38,12 +40,6 @@ export interface ProducerOptions extends SenderHooks {
   readonly protocol?: TransactionProtocol
   /** Whether a send may create its topic. Default: true, as in Java. */
   readonly allowAutoTopicCreation?: boolean
-}
-
-interface FlushWaiter {
-  /** The flush waits for the sends of this and all earlier generations. */
-  readonly generation: number
-  readonly done: () => void
 }
 
 /**
@@ -64,10 +60,7 @@ export class Producer {
   readonly #sender: Sender
   readonly #maxRequestBytes: number
   readonly #bufferBytes: number
-  /** The number of incomplete sends in each generation. Every flush starts a new generation. */
-  readonly #incompleteByGeneration = new Map<number, number>()
-  #generation = 0
-  #flushWaiters: FlushWaiter[] = []
+  readonly #sends = new IncompleteSends()
   #isClosed = false
   #closing: Promise<void> | null = null
 
@@ -106,18 +99,13 @@ export class Producer {
     return asPromise((done) => this.produce(record, done))
   }
 
-  /** Like `send`, but calls `done` once, asynchronously. */
-  produce(record: ProducerRecord, done: SendDone): void {
-    const generation = this.#generation
-    this.#incompleteByGeneration.set(
-      generation,
-      (this.#incompleteByGeneration.get(generation) ?? 0) + 1,
-    )
+  /**
+   * Like `send`, but calls `done` once, asynchronously. It passes `context` on, so that many records
+   * can share one callback, which takes far less heap than a closure for each.
+   */
+  produce<Context>(record: ProducerRecord, done: SendDone<Context>, context?: Context): void {
     const timestampMs = record.timestampMs ?? this.#ports.clock.wallMs()
-    const prepared = prepareRecord(record, timestampMs, (error, metadata) => {
-      this.#onSendComplete(generation)
-      done(error, metadata)
-    })
+    const prepared = prepareRecord(record, timestampMs, this.#sends.add(done as SendDone), context)
     const failure = this.#validateSend(prepared)
     if (failure === null) this.#intake.add(prepared)
     else this.#rejectLater(prepared, failure)
@@ -276,7 +264,7 @@ export class Producer {
       identity: this.#identity,
       transactions: this.#transactions,
       metrics: this.metrics,
-      shouldSkipLinger: () => this.#flushWaiters.length > 0 || this.#intake.isFull,
+      shouldSkipLinger: () => this.#sends.isFlushing || this.#intake.isFull,
       onFreed: (bytes) => this.#intake.release(bytes),
       settings: {
         acks: requiredAcks(config),
@@ -295,7 +283,7 @@ export class Producer {
 
   /** A closure in `produce` would keep every record alive until its send completes. */
   #rejectLater(record: PreparedRecord, failure: Error): void {
-    this.#ports.clock.after(0, 'client.refused', () => record.done(failure, null))
+    this.#ports.clock.after(0, 'client.refused', () => failRecord(record, failure))
   }
 
   #validateSend(record: PreparedRecord): Error | null {
@@ -312,7 +300,7 @@ export class Producer {
       const message = `a record of ${sizeBytes} bytes is larger than ${limit}`
       return new KafkaError(ErrorCode.MESSAGE_TOO_LARGE, message)
     }
-    const { timestampMs } = record.input
+    const { timestampMs } = record
     if (!Number.isSafeInteger(timestampMs)) {
       const actual = `the ${typeof timestampMs} ${timestampMs}`
       return new KafkaError(
@@ -334,30 +322,9 @@ export class Producer {
   }
 
   #whenFlushed(done: () => void): void {
-    const generation = this.#generation
-    this.#generation += 1
-    this.#flushWaiters.push({ generation, done })
+    this.#sends.addFlush(done)
     this.#sender.wake()
-    this.#ports.clock.after(0, 'client.flush', () => this.#completeFlushes())
-  }
-
-  #onSendComplete(generation: number): void {
-    const incomplete =
-      present(this.#incompleteByGeneration.get(generation), 'the generation of a send') - 1
-    if (incomplete > 0) {
-      this.#incompleteByGeneration.set(generation, incomplete)
-      return
-    }
-    this.#incompleteByGeneration.delete(generation)
-    this.#completeFlushes()
-  }
-
-  #completeFlushes(): void {
-    const isWaiting = (waiter: FlushWaiter): boolean =>
-      [...this.#incompleteByGeneration.keys()].some((generation) => generation <= waiter.generation)
-    const completed = this.#flushWaiters.filter((waiter) => !isWaiting(waiter))
-    this.#flushWaiters = this.#flushWaiters.filter(isWaiting)
-    for (const waiter of completed) waiter.done()
+    this.#ports.clock.after(0, 'client.flush', () => this.#sends.completeFlushes())
   }
 }
 

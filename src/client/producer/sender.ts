@@ -90,9 +90,10 @@ interface BrokerLoad {
 export class Sender {
   readonly #options: SenderOptions
   readonly #sticky: StickyPartitioner
-  readonly #partitions = new Map<string, ProducerPartition>()
+  /** In the order of their first use. */
+  readonly #partitions: ProducerPartition[] = []
+  readonly #byTopic = new Map<string, ProducerPartition[]>()
   readonly #loads = new Map<BrokerId, BrokerLoad>()
-  #lastPartition: ProducerPartition | null = null
   #timer: Timer | null = null
   #wakeAtMs = Infinity
   #round = 0
@@ -108,22 +109,7 @@ export class Sender {
     const partition = this.#partition(topic.name, this.#choose(record, topic))
     this.#options.transactions?.maybeAddPartition(partition.topic, partition.partition)
     const limitBytes = Math.min(settings.batchBytes, record.maxBatchBytes ?? Infinity)
-    if (partition.tryAppend(record, limitBytes)) return
-    const nowMs = this.#nowMs()
-    partition.startBatch(
-      record,
-      (ordinal) =>
-        new ProducerBatch({
-          topic: partition.topic,
-          partition: partition.partition,
-          ordinal,
-          createdAtMs: nowMs,
-          deadlineMs: nowMs + settings.deliveryTimeoutMs,
-          codec: settings.codec,
-          isTransactional: settings.transactionalId !== null,
-        }),
-    )
-    this.wake()
+    if (!partition.tryAppend(record, limitBytes)) this.#startBatch(partition, record)
   }
 
   /** Schedules a check for ready batches. */
@@ -144,20 +130,40 @@ export class Sender {
 
   /** Fails the batches that have never been sent. */
   dropUnsent(error: Error): void {
-    for (const partition of this.#partitions.values()) {
+    for (const partition of this.#partitions) {
       for (const batch of partition.takeUnsent()) this.#fail(batch, error)
     }
   }
 
   failAll(error: Error): void {
-    for (const partition of this.#partitions.values()) {
+    for (const partition of this.#partitions) {
       for (const batch of partition.clear()) this.#fail(batch, error)
     }
   }
 
+  /** In `append`, the closure would allocate a context for every record. */
+  #startBatch(partition: ProducerPartition, record: PreparedRecord): void {
+    const { settings } = this.#options
+    const nowMs = this.#nowMs()
+    partition.startBatch(
+      record,
+      (ordinal) =>
+        new ProducerBatch({
+          topic: partition.topic,
+          partition: partition.partition,
+          ordinal,
+          createdAtMs: nowMs,
+          deadlineMs: nowMs + settings.deliveryTimeoutMs,
+          codec: settings.codec,
+          isTransactional: settings.transactionalId !== null,
+        }),
+    )
+    this.wake()
+  }
+
   #choose(record: PreparedRecord, topic: TopicMetadata): number {
     if (record.partition !== null) return record.partition
-    const { key } = record.input
+    const { key } = record
     const isKeyed = key !== null && !this.#options.settings.ignoresKeys
     const hashed = isKeyed
       ? hashPartition(key, topic.partitions.length, record.partitionerName)
@@ -166,17 +172,14 @@ export class Sender {
   }
 
   #partition(topic: string, partition: number): ProducerPartition {
-    // Consecutive records often share a partition, and a lookup builds and hashes a string.
-    const last = this.#lastPartition
-    if (last?.partition === partition && last.topic === topic) return last
+    return this.#byTopic.get(topic)?.[partition] ?? this.#addPartition(topic, partition)
+  }
 
-    const key = topicPartitionKey(topic, partition)
-    let found = this.#partitions.get(key)
-    if (found === undefined) {
-      found = new ProducerPartition(topic, partition, this.#options.identity)
-      this.#partitions.set(key, found)
-    }
-    return (this.#lastPartition = found)
+  #addPartition(topic: string, partition: number): ProducerPartition {
+    const added = new ProducerPartition(topic, partition, this.#options.identity)
+    getOrInsert(this.#byTopic, topic, () => [])[partition] = added
+    this.#partitions.push(added)
+    return added
   }
 
   #wakeAt(atMs: number): void {
@@ -195,7 +198,7 @@ export class Sender {
 
   #sendReadyBatches(): void {
     const nowMs = this.#nowMs()
-    const active = [...this.#partitions.values()].filter((partition) => !partition.isEmpty)
+    const active = this.#partitions.filter((partition) => !partition.isEmpty)
     for (const partition of active) this.#expire(partition, nowMs)
     this.#round += 1
     const first = active.length === 0 ? 0 : this.#round % active.length

@@ -49,7 +49,11 @@ export class ObservedProducer extends Producer {
     process.producers.push(this)
   }
 
-  override produce(record: ProducerRecord, done: SendDone): void {
+  override produce<Context>(
+    record: ProducerRecord,
+    done: SendDone<Context>,
+    context?: Context,
+  ): void {
     const process = this.#process
     const timestampMs = record.timestampMs ?? this.cluster.ports.clock.wallMs()
     const earlierRequests = this.#connections.requests
@@ -65,7 +69,7 @@ export class ObservedProducer extends Producer {
         process.acknowledged += 1
         acknowledge?.(metadata, () => carriers.some(({ state }) => state !== 'broken'))
       }
-      done(error, metadata)
+      done(error, metadata, context!)
     })
   }
 }

@@ -31,7 +31,9 @@ function setUp(isIdempotent = true, isTransactional = false) {
       const record: PreparedRecord = {
         topic: 't',
         partition: null,
-        input: { key: null, value: Buffer.from(name), timestampMs: NOW },
+        key: null,
+        value: Buffer.from(name),
+        timestampMs: NOW,
         sizeBytes: 10,
         done: (error) => ended.push(`${name} ${error === null ? 'ok' : error.message}`),
       }

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { Properties } from '../../../../../src/client/client-config.ts'
 import { Producer } from '../../../../../src/client/producer/producer.ts'
-import type { ProducerRecord } from '../../../../../src/client/producer/producer-record.ts'
+import type {
+  ProducerRecord,
+  SendDone,
+} from '../../../../../src/client/producer/producer-record.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { produceApi } from '../../../../../src/wire/messages/00-produce.ts'
 import { metadataApi } from '../../../../../src/wire/messages/03-metadata.ts'
@@ -570,6 +573,38 @@ describe('Producer', () => {
     await settle(world, producer.flush(), 1000)
     expect(ended).toEqual(['a@0', 'b@1'])
     await settle(world, producer.flush(), 1000)
+  })
+
+  it('completes each flush after its own sends, even if they share a callback', async () => {
+    const { world, producer } = setUp({ 'batch.size': '0', 'enable.idempotence': 'false' })
+    const ended: string[] = []
+    const done: SendDone<string> = (_error, _metadata, value) => ended.push(value)
+    const flushes = [['a', 'b'], [], ['c']].map((values) => {
+      for (const value of values) producer.produce({ topic: 't', value }, done, value)
+      return producer.flush()
+    })
+    await settle(world, flushes[0]!, 1000)
+    expect(ended.slice(0, 2)).toEqual(['a', 'b'])
+    await settle(world, Promise.all(flushes), 1000)
+    expect(ended).toEqual(['a', 'b', 'c'])
+  })
+
+  it("passes a record's context on after a write, a split, a failed batch or a rejection", () => {
+    const { scripted, world, producer, answer } = setUp({ 'max.request.size': '1000' })
+    scripted.broker(1).on(produceApi, ({ body }, reply) => {
+      const records = body.topicData[0]!.partitionData[0]!.records!
+      if (records.length > 300) return reply(answer(ErrorCode.MESSAGE_TOO_LARGE))
+      const { errorCode = ErrorCode.NONE, baseOffset } = scripted.produce('t', 0, records)
+      reply(answer(errorCode, baseOffset))
+    })
+    const ended: string[] = []
+    const done: SendDone<number> = (_error, metadata, length) =>
+      ended.push(`${length} ${metadata?.offset ?? 'failed'}`)
+    for (const length of [2000, 1, 2, 3, 300]) {
+      producer.produce({ topic: 't', value: 'x'.repeat(length) }, done, length)
+    }
+    world.runFor(30_000)
+    expect(ended).toEqual(['2000 failed', '1 0', '2 1', '3 2', '300 failed'])
   })
 
   it('flushes on close and rejects later sends', async () => {
