@@ -1,11 +1,16 @@
-import { KafkaError, type ConsumerRecord, type NewTopic } from '../../src/client/index.ts'
+import {
+  KafkaError,
+  type ConsumerRecord,
+  type NewTopic,
+  type RecordMetadata,
+} from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { ConnectAdmin, ConnectProducer, KafkaClients } from '../runtime/kafka-clients.ts'
 import { MemoryConsumer, partitionKey, type ClientProcess } from './memory-consumer.ts'
 
 type Produced = Parameters<ConnectProducer['produce']>[0]
-type ProduceDone = Parameters<ConnectProducer['produce']>[1]
+type ProduceDone = (error: Error | null, stored: RecordMetadata | null) => void
 type Properties = Readonly<Record<string, string>>
 
 /**
@@ -90,10 +95,10 @@ export class MemoryKafka implements KafkaClients {
     const owner = this.#process
     const plain: ConnectProducer = {
       unknownProperties: [],
-      produce: (record, done) => {
+      produce: (record, done, context) => {
         if (owner.isKilled) return
         this.#produce(record, (error, stored) => {
-          if (!owner.isKilled) done(error, stored)
+          if (!owner.isKilled) done(error, stored, context!)
         })
       },
       close: (options) => {
@@ -190,7 +195,7 @@ export class MemoryKafka implements KafkaClients {
         if (open !== null) throw new Error('a transaction is open')
         open = []
       },
-      produce: (record, done) => {
+      produce: (record, done, context) => {
         if (open === null) throw new Error('no transaction is open')
         open.push(record)
         const { topic } = record
@@ -199,7 +204,7 @@ export class MemoryKafka implements KafkaClients {
         const outcome = this.onSend(record)
         this.clock.after(1, 'memory.ack', () => {
           const error = fenced() ?? (outcome instanceof Error ? outcome : null)
-          done(error, error === null ? stored : null)
+          done(error, error === null ? stored : null, context!)
         })
       },
       commitTransaction: () => end(true),
