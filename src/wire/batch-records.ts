@@ -179,6 +179,16 @@ export function readRecords(buffer: Buffer, position: number): DecodedRecord[] {
 /** Like `readRecords`, one record at a time, so that a large batch's objects are short-lived. */
 export class BatchDecoder {
   readonly header: BatchHeader
+  /** The batch, or its decompressed records. */
+  readonly bytes: Buffer
+  // The record that `advance` read last. Its key and value are ranges of `bytes`, of length -1 if null.
+  offset = -1
+  timestamp: ExactInt64 = -1
+  keyStart = 0
+  keyLength = -1
+  valueStart = 0
+  valueLength = -1
+  headers: readonly RecordHeader[] = []
   readonly #reader: Reader
   readonly #baseTimestamp: ExactInt64
   #remaining: number
@@ -195,6 +205,7 @@ export class BatchDecoder {
       throw new WireError(`${header.recordCount} records cannot fit in ${reader.remaining} bytes`)
     }
     this.header = header
+    this.bytes = reader.buffer
     this.#reader = reader
     this.#baseTimestamp = exactBaseTimestamp(buffer, position)
     this.#remaining = header.recordCount
@@ -206,16 +217,55 @@ export class BatchDecoder {
   }
 
   next(): DecodedRecord {
-    const record = readRecord(this.#reader, this.header, this.#baseTimestamp)
+    this.advance()
+    const { bytes, timestamp } = this
+    const record = {
+      offset: this.offset,
+      timestampMs: roundInt64(timestamp),
+      key: sliceOrNull(bytes, this.keyStart, this.keyLength),
+      value: sliceOrNull(bytes, this.valueStart, this.valueLength),
+      headers: this.headers,
+    }
+    return typeof timestamp === 'bigint' ? { ...record, exactTimestamp: timestamp } : record
+  }
+
+  /** Like `next`, without the objects for the record, its key and its value. */
+  advance(): void {
+    const reader = this.#reader
+    const { header } = this
+    const sizeBytes = reader.varint()
+    const start = reader.position
+    reader.int8()
+    const timestampDelta = reader.varlong()
+    this.offset = header.baseOffset + reader.varint()
+    this.keyLength = readLength(reader)
+    this.keyStart = reader.advance(Math.max(0, this.keyLength))
+    this.valueLength = readLength(reader)
+    this.valueStart = reader.advance(Math.max(0, this.valueLength))
+    this.headers = readHeaders(reader)
+    if (reader.position !== start + sizeBytes) {
+      throw new WireError(
+        `expected a record of ${sizeBytes} bytes, found ${reader.position - start}`,
+      )
+    }
+
+    const isAppendTime = header.timestampType === 1
+    this.timestamp = isAppendTime
+      ? header.maxTimestamp
+      : addInt64(this.#baseTimestamp, timestampDelta)
     this.#remaining -= 1
     this.#checkEnd()
-    return record
   }
 
   #checkEnd(): void {
     if (this.hasNext || this.#reader.remaining === 0) return
     throw new WireError(`${this.#reader.remaining} unexpected bytes after the last record`)
   }
+}
+
+/** A key or value that `BatchDecoder.advance` has found. */
+export function sliceOrNull(bytes: Buffer, start: number, length: number): Buffer | null {
+  return length === -1 ? null : bytes.subarray(start, start + length)
 }
 
 function recordsReader(
@@ -291,30 +341,6 @@ function writeSized(writer: Writer, value: Buffer | null): void {
   }
 }
 
-function readRecord(reader: Reader, header: BatchHeader, baseTimestamp: ExactInt64): DecodedRecord {
-  const sizeBytes = reader.varint()
-  const start = reader.position
-  reader.int8()
-  const timestampDelta = reader.varlong()
-  const offsetDelta = reader.varint()
-  const key = readSized(reader)
-  const value = readSized(reader)
-  const headers = readHeaders(reader)
-  if (reader.position !== start + sizeBytes) {
-    throw new WireError(`expected a record of ${sizeBytes} bytes, found ${reader.position - start}`)
-  }
-  const isAppendTime = header.timestampType === 1
-  const timestamp = isAppendTime ? header.maxTimestamp : addInt64(baseTimestamp, timestampDelta)
-  const record = {
-    offset: header.baseOffset + offsetDelta,
-    timestampMs: roundInt64(timestamp),
-    key,
-    value,
-    headers,
-  }
-  return typeof timestamp === 'bigint' ? { ...record, exactTimestamp: timestamp } : record
-}
-
 function readHeaders(reader: Reader): readonly RecordHeader[] {
   const count = reader.varint()
   if (count < 0 || count * HEADER_BYTES_MIN > reader.remaining) {
@@ -331,7 +357,12 @@ function readHeaders(reader: Reader): readonly RecordHeader[] {
 }
 
 function readSized(reader: Reader): Buffer | null {
+  const length = readLength(reader)
+  return length === -1 ? null : reader.bytes(length)
+}
+
+function readLength(reader: Reader): number {
   const length = reader.varint()
   if (length < -1) throw new WireError(`invalid length ${length}`)
-  return length === -1 ? null : reader.bytes(length)
+  return length
 }
