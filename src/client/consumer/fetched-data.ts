@@ -11,9 +11,8 @@ import {
   readBatchHeader,
   readRecords,
   type BatchHeader,
-  type DecodedRecord,
 } from '../../wire/record-batch.ts'
-import type { ConsumerRecord } from './consumer-record.ts'
+import { plainRecord, type ConsumerRecord, type RecordFactory } from './consumer-record.ts'
 import { KafkaError } from '../kafka-error.ts'
 import { decodeMessage } from '../message-sets.ts'
 
@@ -31,6 +30,7 @@ export interface FetchedDataOptions {
   /** Null for `read_uncommitted`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null
   readonly checksCrcs: boolean
+  readonly createRecord?: RecordFactory
 }
 
 /**
@@ -81,6 +81,7 @@ export class FetchedData {
    * truncated first batch is an error, because brokers send at least one complete batch (KIP-74).
    */
   take(limit: number): readonly ConsumerRecord[] {
+    const { createRecord = plainRecord } = this.#options
     const taken: ConsumerRecord[] = []
     while (taken.length < limit) {
       const batch = this.#batch
@@ -88,9 +89,9 @@ export class FetchedData {
         if (!this.#takeMessage(taken) && !this.#nextBatch()) break
         continue
       }
-      const record = batch.next()
-      if (record.offset >= this.#nextOffset) taken.push(this.#toRecord(record, batch.header))
-      const next = (batch.hasNext ? record.offset : batch.header.lastOffset) + 1
+      batch.advance()
+      if (batch.offset >= this.#nextOffset) taken.push(createRecord(this.#options, batch))
+      const next = (batch.hasNext ? batch.offset : batch.header.lastOffset) + 1
       this.#nextOffset = Math.max(this.#nextOffset, next)
     }
     return taken
@@ -163,19 +164,5 @@ export class FetchedData {
       return false
     }
     return !(header.isTransactional && this.#abortedProducers.has(header.producerId))
-  }
-
-  #toRecord(record: DecodedRecord, header: BatchHeader): ConsumerRecord {
-    return {
-      topic: this.#options.topic,
-      partition: this.#options.partition,
-      offset: record.offset,
-      timestampMs: record.timestampMs,
-      timestampType: header.timestampType === 1 ? 'LogAppendTime' : 'CreateTime',
-      leaderEpoch: header.partitionLeaderEpoch,
-      key: record.key,
-      value: record.value,
-      headers: record.headers,
-    }
   }
 }

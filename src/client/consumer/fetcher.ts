@@ -15,7 +15,7 @@ import {
 import type { Input } from '../../wire/schema.ts'
 import type { FetchMetrics } from '../client-metrics.ts'
 import type { Cluster } from '../network/cluster.ts'
-import type { ConsumerRecord } from './consumer-record.ts'
+import type { ConsumerRecord, RecordFactory } from './consumer-record.ts'
 import { FetchSessionClient, isSessionError } from './fetch-session.ts'
 import { FetchedData } from './fetched-data.ts'
 import { isRetriableError, KafkaError, needsMetadata } from '../kafka-error.ts'
@@ -84,6 +84,8 @@ export interface FetcherOptions {
   readonly onError: (error: Error) => void
   /** Sees every attempt before the fetcher handles it, even if the position has since changed. */
   readonly observer?: (attempt: FetchAttempt) => void
+  /** Creates the records of batches with magic 2. Default: `plainRecord`. */
+  readonly createRecord?: RecordFactory
 }
 
 interface FetchPosition {
@@ -395,6 +397,7 @@ export class Fetcher {
       abortedTransactions:
         settings.isolation === 'read_committed' ? (result.abortedTransactions ?? []) : null,
       checksCrcs: settings.checksCrcs,
+      createRecord: this.#options.createRecord,
     })
     this.#owners.set(data, state)
     this.#buffered.push(data)
