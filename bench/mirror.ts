@@ -8,9 +8,10 @@
 // and leave the clients' batching and fetch settings at their defaults. Java has the JVM flags and
 // heap of connect-mirror-maker.sh (-Xms256M -Xmx2G). In each pair of runs, both copy the same
 // backlog from 8 partitions. Each process is suspended with SIGSTOP outside its own run, and the
-// order alternates. A run fails unless every partition has exactly the source's record count. Rates
-// are medians, and their ratio is the median over the pairs. Memory is the peak resident size over
-// all runs, which is available only on Linux.
+// order alternates. A run fails unless every partition has exactly the source's record count. The
+// warm-up continues until the rates stop rising, for up to twice `--warm-up` pairs. Rates are
+// medians, and their ratio is the median over the pairs. Memory is the peak resident size so far,
+// which is available only on Linux, so that of the 1 KiB records includes the runs with 100 B.
 //
 // outage: Kills the target broker under a running `kafkette connect-mirror-maker`, and adds a
 // backlog to the source in four steps. It then restarts the broker and reads the remote topic, and
@@ -20,7 +21,7 @@ import { RECORD_SIZES } from './mirror/mirror-bench.ts'
 import { measureOutage } from './mirror/target-outage.ts'
 import { compareThroughput } from './mirror/throughput.ts'
 import { contenders } from './support/contenders.ts'
-import { printFigures, type NamedFigures } from './support/figures.ts'
+import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
 import { countOption, parseMeasurements } from './support/options.ts'
 import { showProgress } from './support/progress.ts'
 
@@ -34,25 +35,22 @@ const { names, options } = parseMeasurements<typeof QUICK & { tasks: number }>(
   [
     countOption('--starts <n>', 'new processes for the first record', 15),
     countOption('--records <n>', '100 B records per run; a quarter as many of 1 KiB', 1_000_000),
-    countOption('--warm-up <n>', 'pairs of runs that are not measured', 5),
+    countOption('--warm-up <n>', 'the least number of pairs that are not measured', 5),
     countOption('--pairs <n>', 'measured pairs of runs', 5),
     countOption('--tasks <n>', 'tasks.max', 1),
     countOption('--outage-seconds <n>', 'the duration of the outage', 40),
+    jsonOption(),
   ],
 )
 
 const distributions = await contenders(names.includes('throughput'))
-if (names.includes('first-record')) report(firstRecordTimes(options.starts))
-if (names.includes('throughput')) report(await compareThroughput(distributions, options))
-if (names.includes('outage')) {
-  const bySize = new Map<string, NamedFigures>()
-  for (const size of RECORD_SIZES) {
-    bySize.set(size.name, await measureOutage(distributions[0]!, size, options))
-  }
-  report(bySize)
+const measurements: Measurement[] = []
+if (names.includes('first-record')) measurements.push(...firstRecordTimes(options.starts))
+if (names.includes('throughput')) {
+  measurements.push(...(await compareThroughput(distributions, options)))
 }
-
-function report(columns: ReadonlyMap<string, NamedFigures>): void {
-  showProgress('')
-  printFigures(columns)
+for (const size of names.includes('outage') ? RECORD_SIZES : []) {
+  measurements.push(...(await measureOutage(distributions[0]!, size, options)))
 }
+showProgress('')
+printMeasurements(measurements, 'json' in options)

@@ -13,7 +13,9 @@
 // In each pair of runs of these two, both applications process the same backlog. Each process is
 // suspended with SIGSTOP outside its own run, and the order alternates. A run ends when its offsets
 // are committed, and both topologies request a commit after the run's last record. The benchmark
-// fails unless the last output of every word and window is correct. Figures are medians.
+// fails unless the last output of every word and window is correct. The warm-up continues until the
+// rates stop rising, for up to twice `--warm-up` pairs. Figures are medians, except for the memory,
+// which is the peak resident size over all runs and is available only on Linux.
 //
 // Both sides have the default 10 MiB record cache, commit.interval.ms=1000, linger.ms=100 (Java's
 // default), batch.size=262144 (Kafkette's default), and session and request timeouts that outlast
@@ -52,7 +54,7 @@ import { StreamsBench } from './streams/streams-bench.ts'
 import { compareThroughput } from './streams/throughput.ts'
 import { windowedSum, wordCount, WORDS_PER_LINE } from './streams/workloads.ts'
 import { contenders } from './support/contenders.ts'
-import { printFigures } from './support/figures.ts'
+import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
 import { countOption, parseMeasurements } from './support/options.ts'
 
 const NAMES = ['first-result', 'word-count', 'windowed-sum', 'heap', 'enrichment']
@@ -61,10 +63,11 @@ const QUICK = { starts: 1, records: 100_000, warmUp: 1, pairs: 1, keys: 100_000,
 const { names, options } = parseMeasurements<typeof QUICK>('streams', NAMES, QUICK, [
   countOption('--starts <n>', 'new processes for the first result', 5),
   countOption('--records <n>', 'words or readings per run', 1_000_000),
-  countOption('--warm-up <n>', 'pairs of runs that are not measured', 4),
+  countOption('--warm-up <n>', 'the least number of pairs that are not measured', 4),
   countOption('--pairs <n>', 'measured pairs of runs', 5),
   countOption('--keys <n>', 'the final number of keys for the heap', 1_000_000),
   countOption('--lookups <n>', 'records for the enrichment', 200_000),
+  jsonOption(),
 ])
 // The input consists of whole lines, and the heap is first read at a tenth of the keys.
 const roundUp = (count: number, unit: number): number => Math.ceil(count / unit) * unit
@@ -80,14 +83,16 @@ const applications = [await compileKafkette(directory)]
 if (kafka !== undefined) applications.push(await compileJava(await ApacheKafka.find(), directory))
 const bench = stack.use(await StreamsBench.start(kafkette!))
 
+const measurements: Measurement[] = []
 if (names.includes('first-result')) {
-  printFigures(await firstResultTimes(bench, applications, options.starts))
+  measurements.push(...(await firstResultTimes(bench, applications, options.starts)))
 }
 for (const workload of [wordCount(), windowedSum()]) {
   if (!names.includes(workload.topology)) continue
-  printFigures(await compareThroughput(bench, applications, workload, throughput))
+  measurements.push(...(await compareThroughput(bench, applications, workload, throughput)))
 }
-if (names.includes('heap')) printFigures(await measureHeap(bench, applications[0]!, keys))
+if (names.includes('heap')) measurements.push(...(await measureHeap(bench, applications[0]!, keys)))
 if (names.includes('enrichment')) {
-  printFigures(await measureEnrichment(bench, applications[0]!, options.lookups))
+  measurements.push(...(await measureEnrichment(bench, applications[0]!, options.lookups)))
 }
+printMeasurements(measurements, 'json' in options)

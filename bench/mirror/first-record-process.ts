@@ -13,9 +13,5 @@ const [record] = await backup.read(link.remoteTopic('orders'), { count: 1 })
 const endMs = performance.now()
 if (record?.value !== 'first') throw new Error('The mirrored record has the wrong value')
 process.stdout.write(
-  JSON.stringify({
-    'first record after linkClusters, ms': Math.round(endMs - linkMs),
-    'including both startCluster calls, ms': Math.round(endMs - clustersMs),
-    'including the import, ms': Math.round(endMs - importMs),
-  }),
+  JSON.stringify({ link: endMs - linkMs, clusters: endMs - clustersMs, import: endMs - importMs }),
 )

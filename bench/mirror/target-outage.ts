@@ -3,7 +3,7 @@ import type { Distribution } from '../../fixture/launch/index.ts'
 import { realPorts } from '../../fixture/launch/real-ports.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { Consumer } from '../../src/client/index.ts'
-import { rounded, type NamedFigures } from '../support/figures.ts'
+import type { Measurement } from '../support/measurement.ts'
 import { peakResidentMib, residentMib } from '../support/process-figures.ts'
 import { showProgress } from '../support/progress.ts'
 import {
@@ -31,32 +31,38 @@ export async function measureOutage(
   kafkette: Distribution,
   size: RecordSize,
   options: OutageOptions,
-): Promise<NamedFigures> {
+): Promise<readonly Measurement[]> {
   await using bench = await MirrorBench.start(kafkette)
   const run = await bench.launch(kafkette, options.tasks)
   const { pid } = run.process
-  const figures: Record<string, number> = { 'MiB before the outage': Math.round(residentMib(pid)) }
+  const measurements: Measurement[] = []
+  const add = (key: string, title: string, unit: string, value: number): void => {
+    const id = `mirror.${size.recordBytes}.outage.${key}`
+    const name = `Outage with ${size.name}, ${title}`
+    measurements.push({ id, name, unit, better: 'lower', values: [value] })
+  }
+
+  add('memory-before', 'memory before it', 'MiB', residentMib(pid))
   await bench.target.server.process().stop('SIGKILL')
   for (let step = 1; step <= STEPS; step += 1) {
     showProgress(`${size.name}: outage, step ${step} of ${STEPS}`)
     await append(bench.source, size, options.records * size.share)
     await pause((options.outageSeconds * 1000) / STEPS)
-    figures[`MiB with ${step}/${STEPS} of the backlog`] = Math.round(residentMib(pid))
+    add(`memory-${step}`, `memory with ${step}/${STEPS} of the backlog`, 'MiB', residentMib(pid))
   }
   const records = await recordCount(bench.source, size.topic)
-  figures['backlog, MiB'] = Math.round((records * size.recordBytes) / 2 ** 20)
-  figures['peak MiB during the outage'] = Math.round(peakResidentMib(pid))
+  add('backlog', 'backlog', 'MiB', (records * size.recordBytes) / 2 ** 20)
+  add('memory-during', 'peak memory during it', 'MiB', peakResidentMib(pid))
+
   showProgress(`${size.name}: copying the backlog`)
   const restartMs = performance.now()
   bench.target.server.relaunch(0)
   await bench.target.server.untilReady()
   const duplicates = await verifyCopy(bench, run, size.topic, records / PARTITIONS)
-  return {
-    ...figures,
-    'from the restart until all is copied, s': rounded((performance.now() - restartMs) / 1000),
-    'peak MiB including that copy': Math.round(peakResidentMib(pid)),
-    'duplicate records': duplicates,
-  }
+  add('copy', 'from the restart until all is copied', 's', (performance.now() - restartMs) / 1000)
+  add('memory', 'peak memory including that copy', 'MiB', peakResidentMib(pid))
+  add('duplicates', 'duplicates', 'records', duplicates)
+  return measurements
 }
 
 /** Reads until every partition has `count` distinct records, and rejects on a gap. */

@@ -1,8 +1,10 @@
 import type { Distribution } from '../../fixture/launch/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { endOffsets } from '../cluster/bench-topic.ts'
-import { median, rounded, type NamedFigures } from '../support/figures.ts'
-import { cpuMs, peakResidentMib } from '../support/process-figures.ts'
+import { compareSides } from '../support/compared-figure.ts'
+import type { Measurement } from '../support/measurement.ts'
+import { runPairs, type PairCounts } from '../support/pairs.ts'
+import { measurementsOfRuns, timeRun, type TimedRun } from '../support/suspended-runs.ts'
 import {
   append,
   MirrorBench,
@@ -12,7 +14,6 @@ import {
   recordCount,
   type Broker,
   type MirrorMakerRun,
-  type RecordSize,
 } from './mirror-bench.ts'
 
 /** A MirrorMaker is suspended between its runs, and must not lose its session or time out. */
@@ -22,23 +23,16 @@ const PATIENT_WORKER = {
   'request.timeout.ms': '600000',
 }
 
-export interface ThroughputOptions {
+export interface ThroughputOptions extends PairCounts {
   readonly records: number
-  readonly warmUp: number
-  readonly pairs: number
   readonly tasks: number
-}
-
-interface Speed {
-  readonly recordsPerSecond: number
-  readonly cpuMicros: number
 }
 
 /** In each pair, both MirrorMakers copy the same backlog. Only one of them runs at a time. */
 export async function compareThroughput(
   distributions: readonly Distribution[],
   options: ThroughputOptions,
-): Promise<ReadonlyMap<string, NamedFigures>> {
+): Promise<readonly Measurement[]> {
   await using bench = await MirrorBench.start(distributions[0]!)
   const sides: MirrorMakerRun[] = []
   for (const distribution of distributions) {
@@ -46,49 +40,24 @@ export async function compareThroughput(
     side.process.kill('SIGSTOP')
     sides.push(side)
   }
-  const columns = sides.map(({ startMs }): Record<string, number> => ({
-    'from launch to the first records, ms': Math.round(startMs),
-  }))
-  const ratios: Record<string, number> = {}
-  for (const size of RECORD_SIZES) {
-    const speeds = await runPairs(bench, sides, size, options)
-    const rates = speeds.map((runs) => runs.map((run) => run.recordsPerSecond))
-    for (const [index, column] of columns.entries()) {
-      column[`${size.name} per second`] = Math.round(median(rates[index]!))
-      column[`${size.name}, CPU µs each`] = rounded(median(speeds[index]!.map((s) => s.cpuMicros)))
-    }
-    const byPair = rates[1]?.map((theirs, pair) => rates[0]![pair]! / theirs) ?? []
-    ratios[`${size.name} per second`] = rounded(median(byPair))
-  }
-  const peaks = sides.map(({ process }) => peakResidentMib(process.pid))
-  for (const [index, column] of columns.entries()) column['peak MiB'] = Math.round(peaks[index]!)
-  const figures = new Map(sides.map(({ name }, index) => [name, columns[index]!]))
-  if (sides.length === 1) return figures
-  return figures.set('ratio', { ...ratios, 'peak MiB': rounded(peaks[0]! / peaks[1]!) })
-}
 
-/** Returns the measured runs by side. Prints every pair, which shows whether the JVM is warm. */
-async function runPairs(
-  bench: MirrorBench,
-  sides: readonly MirrorMakerRun[],
-  size: RecordSize,
-  { records, warmUp, pairs }: ThroughputOptions,
-): Promise<readonly (readonly Speed[])[]> {
-  const speeds = new Map(sides.map((side) => [side, [] as Speed[]]))
-  for (let pair = 1; pair <= warmUp + pairs; pair += 1) {
-    await append(bench.source, size, records * size.share)
-    for (const side of pair % 2 === 0 ? sides : sides.toReversed()) {
-      speeds.get(side)!.push(await copyBacklog(bench, side, size.topic))
+  const launch = { id: 'mirror.launch', name: 'MirrorMaker, from launch to the first records' }
+  const startTimes = sides.map(({ startMs }) => [startMs])
+  const measurements = [compareSides({ ...launch, unit: 'ms', better: 'lower' }, sides, startTimes)]
+  for (const size of RECORD_SIZES) {
+    let runs = 0
+    const paired = await runPairs(size.name, sides, options, async (side) => {
+      if (runs % sides.length === 0) await append(bench.source, size, options.records * size.share)
+      const run = await copyBacklog(bench, side, size.topic)
+      runs += 1
       await deleteAll(bench.target, `${side.alias}.${size.topic}`)
-    }
-    await deleteAll(bench.source, size.topic)
-    const label = pair <= warmUp ? `warm-up ${pair}` : `pair ${pair - warmUp}`
-    const rates = [...speeds].map(
-      ([{ name }, runs]) => `${name} ${Math.round(runs.at(-1)!.recordsPerSecond)}/s`,
-    )
-    process.stderr.write(`${size.name}, ${label}: ${rates.join(', ')}\n`)
+      if (runs % sides.length === 0) await deleteAll(bench.source, size.topic)
+      return run
+    })
+    const id = `mirror.${size.recordBytes}`
+    measurements.push(...measurementsOfRuns(id, `MirrorMaker, ${size.name}`, sides, paired))
   }
-  return [...speeds.values()].map((runs) => runs.slice(warmUp))
+  return measurements
 }
 
 /** Rejects unless every partition ends up with exactly the source's number of records. */
@@ -96,21 +65,16 @@ async function copyBacklog(
   { source, target }: MirrorBench,
   { name, alias, process }: MirrorMakerRun,
   topic: string,
-): Promise<Speed> {
+): Promise<TimedRun> {
   const remote = `${alias}.${topic}`
   const total = await recordCount(source, topic)
   const records = total - (await recordCount(target, remote))
-  const from = { ms: performance.now(), cpuMs: cpuMs(process.pid) }
-  process.kill('SIGCONT')
   const isCopied = async (): Promise<boolean> => (await recordCount(target, remote)) >= total
-  await process.waitUntil(`mirror ${topic}`, isCopied, POLLING)
-  const speed = {
-    recordsPerSecond: (records / (performance.now() - from.ms)) * 1000,
-    cpuMicros: ((cpuMs(process.pid) - from.cpuMs) / records) * 1000,
-  }
-  process.kill('SIGSTOP')
+  const run = await timeRun(process, records, () =>
+    process.waitUntil(`mirror ${topic}`, isCopied, POLLING),
+  )
   const ends = await endOffsets(target.admin, remote, PARTITIONS)
-  if (ends.every((end) => end === total / PARTITIONS)) return speed
+  if (ends.every((end) => end === total / PARTITIONS)) return run
   throw new KafketteError(
     'BENCH',
     `${name} wrote ${ends.join(', ')} records to ${remote}; expected ${total / PARTITIONS} per partition`,

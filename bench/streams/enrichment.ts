@@ -1,4 +1,4 @@
-import type { NamedFigures } from '../support/figures.ts'
+import type { Measurement } from '../support/measurement.ts'
 import { peakResidentMib } from '../support/process-figures.ts'
 import { showProgress } from '../support/progress.ts'
 import type { StreamsApplication } from './applications.ts'
@@ -10,7 +10,7 @@ export async function measureEnrichment(
   bench: StreamsBench,
   kafkette: StreamsApplication,
   records: number,
-): Promise<ReadonlyMap<string, NamedFigures>> {
+): Promise<readonly Measurement[]> {
   const source = await bench.createSource(enrichment())
   await bench.append(source, records)
   const [node, ...args] = kafkette.command
@@ -18,7 +18,7 @@ export async function measureEnrichment(
     ...kafkette,
     command: [node, '--max-old-space-size=512', ...args],
   }
-  const figures = new Map<string, NamedFigures>()
+  const measurements: Measurement[] = []
   for (const guarantee of ['at_least_once', 'exactly_once_v2']) {
     showProgress(`Enrichment: ${guarantee}`)
     const instance = await bench.createInstance(application, source)
@@ -27,14 +27,21 @@ export async function measureEnrichment(
       'processing.guarantee': guarantee,
     })
     await bench.untilCommitted(instance, process, records)
-    figures.set(guarantee, {
-      'enrichment, records per second': Math.round(
-        (records / (performance.now() - startMs)) * 1000,
-      ),
-      'peak MiB': Math.round(peakResidentMib(process.pid)),
-    })
+    const rate = (records / (performance.now() - startMs)) * 1000
+    const id = `streams.enrichment.${guarantee.replaceAll('_', '-')}`
+    const name = `Streams enrichment, ${guarantee}`
+    measurements.push(
+      { id: `${id}.rate`, name, unit: 'records/s', better: 'higher', values: [rate] },
+      {
+        id: `${id}.memory`,
+        name: `${name}, peak memory`,
+        unit: 'MiB',
+        better: 'lower',
+        values: [peakResidentMib(process.pid)],
+      },
+    )
     await bench.verify(instance)
   }
   showProgress('')
-  return figures
+  return measurements
 }

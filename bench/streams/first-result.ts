@@ -1,7 +1,9 @@
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { POLLING } from '../mirror/mirror-bench.ts'
-import { median, rounded, type NamedFigures } from '../support/figures.ts'
+import { compareSides } from '../support/compared-figure.ts'
+import type { Measurement } from '../support/measurement.ts'
+import { inTurn } from '../support/pairs.ts'
 import { showProgress } from '../support/progress.ts'
 import type { StreamsApplication } from './applications.ts'
 import type { Source, StreamsBench } from './streams-bench.ts'
@@ -10,45 +12,38 @@ import { wordCount, WORDS_PER_LINE } from './workloads.ts'
 const POLL_MS = 500
 /** A cache would hold the first result until the first commit. */
 const NO_CACHE = { 'statestore.cache.max.bytes': '0' }
-const VARIANTS: Readonly<Record<string, Properties>> = {
-  'first result, default client settings, ms': NO_CACHE,
-  'first result, same client settings, ms': {
-    ...NO_CACHE,
-    'producer.linger.ms': '0',
-    'retry.backoff.ms': '20',
-  },
-}
+const SAME_SETTINGS = { ...NO_CACHE, 'producer.linger.ms': '0', 'retry.backoff.ms': '20' }
 
 /** Launches new word count applications in turn. The first start may have no code cache. */
 export async function firstResultTimes(
   bench: StreamsBench,
   applications: readonly StreamsApplication[],
   starts: number,
-): Promise<ReadonlyMap<string, NamedFigures>> {
+): Promise<readonly Measurement[]> {
   const source = await bench.createSource(wordCount())
   await bench.append(source, WORDS_PER_LINE)
-  const columns: Record<string, number>[] = []
-  for (const application of applications) {
-    const elapsedMs = await firstResultMs(bench, application, source, NO_CACHE)
-    columns.push({ 'first result of the first start, ms': Math.round(elapsedMs) })
-  }
-  const ratios: Record<string, number> = {}
-  for (const [variant, properties] of Object.entries(VARIANTS)) {
-    const times = applications.map((): number[] => [])
-    for (let start = 1; start <= starts; start += 1) {
-      showProgress(`First result: start ${start} of ${starts}`)
-      for (const [index, application] of applications.entries()) {
-        times[index]!.push(await firstResultMs(bench, application, source, properties))
+  const series = [
+    { key: 'first-start', title: 'first start', properties: NO_CACHE, count: 1 },
+    { key: 'default-settings', title: 'default settings', properties: NO_CACHE, count: starts },
+    { key: 'same-settings', title: 'same settings', properties: SAME_SETTINGS, count: starts },
+  ]
+
+  const measurements: Measurement[] = []
+  for (const { key, title, properties, count } of series) {
+    const times = new Map(applications.map((application) => [application, [] as number[]]))
+    for (let start = 0; start < count; start += 1) {
+      showProgress(`First result, ${title}: start ${start + 1} of ${count}`)
+      for (const application of inTurn(applications, start)) {
+        times.get(application)!.push(await firstResultMs(bench, application, source, properties))
       }
     }
-    for (const [index, column] of columns.entries()) {
-      column[variant] = Math.round(median(times[index]!))
-    }
-    ratios[variant] = rounded(median(times[0]!) / median(times[1] ?? []))
+    const figure = { id: `streams.first-result.${key}`, name: `Streams first result, ${title}` }
+    measurements.push(
+      compareSides({ ...figure, unit: 'ms', better: 'lower' }, applications, [...times.values()]),
+    )
   }
   showProgress('')
-  const figures = new Map(applications.map(({ name }, index) => [name, columns[index]!]))
-  return applications.length === 1 ? figures : figures.set('ratio', ratios)
+  return measurements
 }
 
 /** From the launch of the process until a waiting consumer receives the first count. */

@@ -1,5 +1,5 @@
 import { POLLING } from '../mirror/mirror-bench.ts'
-import { rounded, type NamedFigures } from '../support/figures.ts'
+import type { Measurement } from '../support/measurement.ts'
 import { anonymousResidentMib } from '../support/process-figures.ts'
 import { showProgress } from '../support/progress.ts'
 import type { StreamsApplication } from './applications.ts'
@@ -16,14 +16,14 @@ export async function measureHeap(
   bench: StreamsBench,
   kafkette: StreamsApplication,
   keys: number,
-): Promise<ReadonlyMap<string, NamedFigures>> {
+): Promise<readonly Measurement[]> {
   let words = 0
   const source = await bench.createSource(wordCount(() => Math.imul((words += 1), SCATTER) >>> 0))
   const [node, ...args] = kafkette.command
   const application: StreamsApplication = { ...kafkette, command: [node, '--expose-gc', ...args] }
   const instance = await bench.createInstance(application, source)
   await using process = bench.launch(application, instance, keys / STEPS, {})
-  const figures = new Map<string, NamedFigures>()
+  const measurements: Measurement[] = []
   for (const total of [keys / STEPS, keys]) {
     showProgress(`Heap: ${total} keys`)
     await bench.append(source, total - words)
@@ -32,14 +32,21 @@ export async function measureHeap(
     process.child.stdin.write('\n')
     const [line] = await process.waitForOutput(/.+\n/, 'stdout', POLLING.timeoutMs)
     const { heapUsed, external, rss } = JSON.parse(line) as NodeJS.MemoryUsage
-    figures.set(`${total.toLocaleString('en-US')} keys`, {
-      'heap after GC, MiB': rounded(heapUsed / MIB),
-      'buffers outside the heap, MiB': rounded(external / MIB),
-      'RSS, MiB': Math.round(rss / MIB),
-      'RSS without mapped files, MiB': Math.round(anonymousResidentMib(process.pid)),
+    const figure = (key: string, title: string, mib: number): Measurement => ({
+      id: `streams.heap.${total}.${key}`,
+      name: `Streams with ${total.toLocaleString('en-US')} keys, ${title}`,
+      unit: 'MiB',
+      better: 'lower',
+      values: [mib],
     })
+    measurements.push(
+      figure('used', 'heap after GC', heapUsed / MIB),
+      figure('external', 'buffers outside the heap', external / MIB),
+      figure('resident', 'RSS', rss / MIB),
+      figure('anonymous', 'RSS without mapped files', anonymousResidentMib(process.pid)),
+    )
   }
   await bench.verify(instance)
   showProgress('')
-  return figures
+  return measurements
 }

@@ -1,6 +1,7 @@
-import type { LaunchedProcess } from '../../fixture/launch/process/launched-process.ts'
-import { median, rounded, type NamedFigures } from '../support/figures.ts'
-import { cpuMs, peakResidentMib } from '../support/process-figures.ts'
+import { compareSides } from '../support/compared-figure.ts'
+import type { Measurement } from '../support/measurement.ts'
+import { runPairs, type PairCounts } from '../support/pairs.ts'
+import { measurementsOfRuns, timeRun, type SuspendedSide } from '../support/suspended-runs.ts'
 import type { StreamsApplication } from './applications.ts'
 import type { Instance, StreamsBench } from './streams-bench.ts'
 import type { Workload } from './workloads.ts'
@@ -17,17 +18,13 @@ const PROPERTIES = {
   'default.api.timeout.ms': '600000',
 }
 
-export interface ThroughputOptions {
+export interface ThroughputOptions extends PairCounts {
   readonly records: number
-  readonly warmUp: number
-  readonly pairs: number
 }
 
-interface Side {
+interface Side extends SuspendedSide {
   readonly instance: Instance
-  readonly process: LaunchedProcess
-  readonly rates: number[]
-  readonly cpuMicros: number[]
+  runs: number
 }
 
 /** In each pair, both applications process the same backlog. Only one of them runs at a time. */
@@ -35,59 +32,34 @@ export async function compareThroughput(
   bench: StreamsBench,
   applications: readonly StreamsApplication[],
   workload: Workload,
-  { records, warmUp, pairs }: ThroughputOptions,
-): Promise<ReadonlyMap<string, NamedFigures>> {
+  options: ThroughputOptions,
+): Promise<readonly Measurement[]> {
+  const { records } = options
   const source = await bench.createSource(workload)
   const sides: Side[] = []
-  for (let pair = 1; pair <= warmUp + pairs; pair += 1) {
-    await bench.append(source, records)
-    // The first warm-up run includes the launch.
-    for (const application of pair === 1 ? applications : []) {
-      const instance = await bench.createInstance(application, source)
-      const process = bench.launch(application, instance, records, PROPERTIES)
-      process.kill('SIGSTOP')
-      sides.push({ instance, process, rates: [], cpuMicros: [] })
-    }
-    for (const side of pair % 2 === 0 ? sides : sides.toReversed()) {
-      await processBacklog(bench, side, records, pair * records)
-    }
-    // Every pair is printed, which shows whether the JVM is warm.
-    const label = pair <= warmUp ? `warm-up ${pair}` : `pair ${pair - warmUp}`
-    const rates = sides.map((side) => `${side.instance.name} ${Math.round(side.rates.at(-1)!)}/s`)
-    process.stderr.write(`${workload.topology}, ${label}: ${rates.join(', ')}\n`)
+  for (const application of applications) {
+    const instance = await bench.createInstance(application, source)
+    // The first warm-up run includes the rest of the launch.
+    const process = bench.launch(application, instance, records, PROPERTIES)
+    process.kill('SIGSTOP')
+    sides.push({ name: application.name, instance, process, runs: 0 })
   }
-  const figures = new Map<string, NamedFigures>()
-  const speed = `${workload.topology}, records per second`
-  for (const { instance, process, rates, cpuMicros } of sides) {
-    const peakMib = peakResidentMib(process.pid)
-    await process.stop('SIGKILL')
-    figures.set(instance.name, {
-      [speed]: Math.round(median(rates.slice(warmUp))),
-      'CPU µs per record': rounded(median(cpuMicros.slice(warmUp))),
-      'output records per run': Math.round((await bench.verify(instance)) / rates.length),
-      'peak MiB': Math.round(peakMib),
-    })
-  }
-  const ratios = sides[1]?.rates
-    .map((theirs, pair) => sides[0]!.rates[pair]! / theirs)
-    .slice(warmUp)
-  if (ratios === undefined) return figures
-  return figures
-    .set('ratio', { [speed]: rounded(median(ratios)) })
-    .set('lowest', { [speed]: rounded(Math.min(...ratios)) })
-    .set('highest', { [speed]: rounded(Math.max(...ratios)) })
-}
 
-async function processBacklog(
-  bench: StreamsBench,
-  { instance, process, rates, cpuMicros }: Side,
-  records: number,
-  totalRecords: number,
-): Promise<void> {
-  const from = { ms: performance.now(), cpuMs: cpuMs(process.pid) }
-  process.kill('SIGCONT')
-  await bench.untilCommitted(instance, process, totalRecords)
-  rates.push((records / (performance.now() - from.ms)) * 1000)
-  cpuMicros.push(((cpuMs(process.pid) - from.cpuMs) / records) * 1000)
-  process.kill('SIGSTOP')
+  const paired = await runPairs(workload.topology, sides, options, async (side) => {
+    if (sides.every(({ runs }) => runs === side.runs)) await bench.append(source, records)
+    side.runs += 1
+    const { instance, process, runs } = side
+    return timeRun(process, records, () => bench.untilCommitted(instance, process, runs * records))
+  })
+  const id = `streams.${workload.topology}`
+  const name = `Streams ${workload.topology.replace('-', ' ')}`
+  const measurements = measurementsOfRuns(id, name, sides, paired)
+
+  const outputs: number[][] = []
+  for (const { instance, process, runs } of sides) {
+    await process.stop('SIGKILL')
+    outputs.push([(await bench.verify(instance)) / runs])
+  }
+  const output = { id: `${id}.output`, name: `${name}, output per run`, unit: 'records' }
+  return [...measurements, compareSides({ ...output, better: 'lower' }, sides, outputs)]
 }
