@@ -237,7 +237,7 @@ export type BatchHeaderInput = Pick<
 /** Builds a batch, including its CRC, from a header and encoded records. */
 export function assembleBatch(header: BatchHeaderInput, records: readonly Buffer[]): Buffer {
   const recordBytes = records.reduce((sum, chunk) => sum + chunk.length, 0)
-  const writer = new Writer(BATCH_HEADER_BYTES + recordBytes)
+  const writer = new Writer(BATCH_HEADER_BYTES)
   writer.int64(header.baseOffset)
   writer.int32(BATCH_HEADER_BYTES + recordBytes - LOG_OVERHEAD_BYTES)
   writer.int32(header.partitionLeaderEpoch)
@@ -251,8 +251,7 @@ export function assembleBatch(header: BatchHeaderInput, records: readonly Buffer
   writer.int16(header.producerEpoch)
   writer.int32(header.baseSequence)
   writer.int32(header.recordCount)
-  for (const chunk of records) writer.bytes(chunk)
-  const batch = writer.toBuffer()
+  const batch = Buffer.concat([writer.toBuffer(), ...records])
   batch.writeUInt32BE(batchCrc(batch, 0), CRC_AT)
   return batch
 }

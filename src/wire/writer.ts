@@ -10,6 +10,8 @@ const CHUNK_BYTES_MAX = 64 * 1024
 const REFERENCE_BYTES_MIN = 1024
 /** Up to this length, an ASCII loop is faster than a native call. */
 const ASCII_LENGTH_MAX = 40
+/** Up to this length, a loop copies bytes faster than `set`. */
+const LOOP_BYTES_MAX = 16
 const STRING_BYTES_MAX = 0x7fff
 const FRAME_SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
@@ -148,7 +150,9 @@ export class Writer {
       return
     }
     const at = this.reserve(length)
-    this.buffer.set(value, at)
+    const { buffer } = this
+    if (length > LOOP_BYTES_MAX) buffer.set(value, at)
+    else for (let index = 0; index < length; index += 1) buffer[at + index] = value[index] as number
   }
 
   string(value: string): void {
