@@ -80,6 +80,7 @@ export type {
   ProducerRecord,
   RecordBytes,
   RecordMetadata,
+  SendDone,
 } from './producer/producer-record.ts'
 
 export interface ClientOptions {

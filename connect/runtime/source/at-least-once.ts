@@ -1,4 +1,5 @@
 import { messageOf } from '../../../src/base/errors.ts'
+import type { SendDone } from '../../../src/client/index.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { SourceRecord, SourceTask, StoredAt } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
@@ -10,7 +11,7 @@ import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
 import { sourceDescriber, sourceWork, type SourceWork } from './source-pipeline.ts'
-import { SubmittedOffsets } from './submitted-offsets.ts'
+import { SubmittedOffsets, type Submitted } from './submitted-offsets.ts'
 import { settlesWithin } from '../waiting.ts'
 
 export interface AtLeastOnceOptions {
@@ -27,6 +28,14 @@ export interface AtLeastOnceOptions {
   readonly commitIntervalMs: number
   /** `offset.flush.timeout.ms` */
   readonly commitTimeoutMs: number
+}
+
+/** It must not keep the serialized key, value and headers alive. */
+interface SentRecord {
+  readonly original: SourceRecord
+  /** The result of the transforms. */
+  readonly record: SourceRecord
+  readonly submitted: Submitted
 }
 
 /** Commits an offset only after all earlier records are acknowledged (Java's WorkerSourceTask). */
@@ -72,13 +81,7 @@ export class AtLeastOnce implements SourceDelivery {
   send(original: SourceRecord, work: SourceWork): null {
     const { sourcePartition, sourceOffset } = original
     const submitted = this.#submitted.add(sourcePartition, sourceOffset)
-    // The callback must not keep the serialized key, value and headers alive.
-    const { record } = work
-    this.#options.output.produce(work, (error, stored) => {
-      if (error !== null && !this.#tolerates(sourceWork(record), error)) return
-      submitted.isAcked = true
-      this.#commitRecord(original, stored)
-    })
+    this.#options.output.produce(work, this.#onSent, { original, record: work.record, submitted })
     return null
   }
 
@@ -111,6 +114,12 @@ export class AtLeastOnce implements SourceDelivery {
 
   offset(): undefined {
     return undefined
+  }
+
+  readonly #onSent: SendDone<SentRecord> = (error, stored, { original, record, submitted }) => {
+    if (error !== null && !this.#tolerates(sourceWork(record), error)) return
+    submitted.isAcked = true
+    this.#commitRecord(original, stored)
   }
 
   /** Returns false if the error is not tolerated, which fails the task unless it has ended. */

@@ -1,4 +1,4 @@
-import type { ProducerRecord, RecordMetadata } from '../../../src/client/index.ts'
+import type { ProducerRecord, SendDone } from '../../../src/client/index.ts'
 import type { ConnectProducer } from '../kafka-clients.ts'
 import { SendWindow } from './send-window.ts'
 import type { SourceWork } from './source-pipeline.ts'
@@ -6,7 +6,13 @@ import type { SourceWork } from './source-pipeline.ts'
 /** An estimate of a record's size beyond its key and value. */
 const RECORD_OVERHEAD_BYTES = 100
 
-export type SendCallback = (error: Error | null, stored: RecordMetadata | null) => void
+interface PendingSend {
+  readonly sizeBytes: number
+  /** Null if the topic is not tracked. */
+  readonly topic: string | null
+  readonly done: SendDone
+  readonly context: unknown
+}
 
 export interface SourceOutputOptions {
   readonly producer: ConnectProducer
@@ -50,26 +56,34 @@ export class SourceOutput {
     this.#lastTopic = null
   }
 
-  produce({ record, headers, key, value }: SourceWork, done: SendCallback): void {
+  /** Passes `context` on to `done`, as the producer does. */
+  produce<Context>(work: SourceWork, done: SendDone<Context>, context?: Context): void {
+    const { record, headers, key, value } = work
     const { topic, kafkaPartition: partition, timestampMs } = record
     const message = { topic, partition, key, value, headers, timestampMs: timestampMs ?? undefined }
-    this.#send(message, topic, done)
+    this.#send(message, topic, done as SendDone, context)
   }
 
   /** Sends a framework record, such as an offset, without tracking its topic. */
-  send(record: ProducerRecord, done: SendCallback): void {
-    this.#send(record, null, done)
+  send(record: ProducerRecord, done: SendDone): void {
+    this.#send(record, null, done, undefined)
   }
 
-  #send(record: ProducerRecord, topic: string | null, done: SendCallback): void {
+  #send(record: ProducerRecord, topic: string | null, done: SendDone, context: unknown): void {
     const sizeBytes =
       (record.key?.length ?? 0) + (record.value?.length ?? 0) + RECORD_OVERHEAD_BYTES
     this.#window.add(sizeBytes)
-    this.#options.producer.produce(record, (error, stored) => {
-      this.#window.remove(sizeBytes)
-      if (error === null && topic !== null && topic !== this.#lastTopic) this.#trackTopic(topic)
-      done(error, stored)
-    })
+    this.#options.producer.produce(record, this.#onSent, { sizeBytes, topic, done, context })
+  }
+
+  readonly #onSent: SendDone<PendingSend> = (
+    error,
+    stored,
+    { sizeBytes, topic, done, context },
+  ) => {
+    this.#window.remove(sizeBytes)
+    if (error === null && topic !== null && topic !== this.#lastTopic) this.#trackTopic(topic)
+    done(error, stored, context)
   }
 
   #trackTopic(topic: string): void {
