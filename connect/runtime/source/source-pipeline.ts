@@ -2,6 +2,8 @@ import type { ProducerHeader } from '../../../src/client/index.ts'
 import type { SourceRecord } from '../../api/plugin-types.ts'
 import { jsonText } from '../../../src/base/exact-json.ts'
 import { getNumberHint, inheritFloatHints } from '../../api/data/float-hints.ts'
+import type { Schema } from '../../api/data/schema.ts'
+import type { Value } from '../../api/data/value.ts'
 import type { RecordDescriber } from '../errors/error-operator.ts'
 import { isPromise } from '../../api/maybe-promise.ts'
 import { assignLater, type ProcessingStage } from '../stages.ts'
@@ -15,6 +17,7 @@ export interface SourceWork {
   value: Buffer | null
 }
 
+const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter'
 const NO_HEADERS: readonly ProducerHeader[] = []
 
 export function sourceWork(record: SourceRecord): SourceWork {
@@ -25,6 +28,32 @@ export const sourceDescriber: RecordDescriber<SourceWork> = {
   describe: ({ record }) =>
     `source record is {sourcePartition=${jsonText(record.sourcePartition)}, sourceOffset=${jsonText(record.sourceOffset)}, topic='${record.topic}'}`,
   raw: () => null,
+}
+
+/** Whether the stages leave a key and value of bytes unchanged, as they do in MirrorMaker. */
+export function keepsBytes({
+  transforms,
+  keyConverter,
+  valueConverter,
+}: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter'>): boolean {
+  return (
+    transforms.length === 0 &&
+    keyConverter.className === BYTE_ARRAY_CONVERTER &&
+    valueConverter.className === BYTE_ARRAY_CONVERTER
+  )
+}
+
+/** Has the effect of stages that `keepsBytes`. Returns false if the record needs the stages. */
+export function takeBytes(work: SourceWork): boolean {
+  const { keySchema, key, valueSchema, value, headers } = work.record
+  if (headers.length > 0 || !isBytes(keySchema, key) || !isBytes(valueSchema, value)) return false
+  work.key = key
+  work.value = value
+  return true
+}
+
+function isBytes(schema: Schema | null, value: Value): value is Buffer | null {
+  return schema?.type === 'BYTES' && (value === null || value instanceof Buffer)
 }
 
 /** Returns the stages in Kafka's order: transforms, then header, key and value converters. */

@@ -7,7 +7,13 @@ import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
-import { sourceStages, sourceDescriber, sourceWork } from './source-pipeline.ts'
+import {
+  keepsBytes,
+  sourceStages,
+  sourceDescriber,
+  sourceWork,
+  takeBytes,
+} from './source-pipeline.ts'
 import type { RunningTask, TaskOptions } from '../task-options.ts'
 import type { TopicCreator } from './topic-creation.ts'
 import { closeConverters } from '../task-plugins.ts'
@@ -36,12 +42,14 @@ export interface SourceTaskOptions extends TaskOptions {
 export class RunningSourceTask implements RunningTask {
   readonly #options: SourceTaskOptions
   readonly #stages: ReturnType<typeof sourceStages>
+  readonly #keepsBytes: boolean
   #isStarted = false
   #isMidBatch = false
 
   constructor(options: SourceTaskOptions) {
     this.#options = options
     this.#stages = sourceStages(options)
+    this.#keepsBytes = keepsBytes(options)
     const { lifecycle, delivery, output } = options
     lifecycle.cancelSignal.addEventListener('abort', () => {
       delivery.cancel()
@@ -129,12 +137,13 @@ export class RunningSourceTask implements RunningTask {
     output.beginBatch()
     let count = 0
     for (const record of records) {
-      if (++count % RECORDS_PER_TURN === 0) {
+      const work = sourceWork(record)
+      const needsStages = !(this.#keepsBytes && takeBytes(work))
+      if (needsStages && ++count % RECORDS_PER_TURN === 0) {
         await yieldTurn(clock)
         if (lifecycle.isCancelled) return false
       }
-      const work = sourceWork(record)
-      const outcome = operator.run(this.#stages, work, sourceDescriber)
+      const outcome = !needsStages || operator.run(this.#stages, work, sourceDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
       if (isKept === null) return false
       const topicReady = isKept ? (topics?.ensure(work.record.topic) ?? null) : null
