@@ -39,6 +39,7 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
   readonly #bySourcePartition = new Map<SourceMap, MirroredPartition>()
   #started: Started | null = null
   #refreshedAtMs = 0
+  #acknowledgedAtMs = -1
 
   start(properties: Properties, context: SourceTaskContext): void {
     const values = sourceSettings.read(properties)
@@ -118,7 +119,7 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
     if (stored === null) return partition.dropped()
     const { session, syncs } = this.#started
     const offset = record.sourceOffset['offset'] as number
-    partition.acknowledged(offset, record.timestampMs, session.clock.wallMs())
+    partition.acknowledged(offset, record.timestampMs, this.#acknowledgementTime(session))
     if (partition.syncState === null || stored.offset < 0) return
     // A checkpoint names the remote partition, so an offset in any other one would skip records.
     if (stored.topic === partition.remoteTopic && stored.partition === partition.partition) {
@@ -149,6 +150,15 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
     this.#started = null
     if (session && syncs) await settlesWithin(session.clock, FINAL_SYNC_MS, syncs.whenIdle())
     await super.stop()
+  }
+
+  /** The records of one response are acknowledged together, so they share a reading of the clock. */
+  #acknowledgementTime({ clock }: MirrorSession): number {
+    if (this.#acknowledgedAtMs < 0) {
+      this.#acknowledgedAtMs = clock.wallMs()
+      clock.after(0, 'mirror.acknowledged', () => (this.#acknowledgedAtMs = -1))
+    }
+    return this.#acknowledgedAtMs
   }
 }
 
