@@ -6,6 +6,9 @@ import { OrderedMap } from './ordered-map.ts'
 /** Close to Java's charge for an entry, so that the same budget holds about as many. */
 const ENTRY_OVERHEAD_BYTES = 96
 const MAX_FLUSH_ROUNDS = 100
+const MAX_RECENT_SLOTS = 2 ** 17
+/** Hashing a longer key in JavaScript takes longer than the lookup that it saves. */
+const MAX_RECENT_KEY_BYTES = 40
 
 /** A cached value, linked into its store's dirty list or into the cache's clean list. */
 class CacheEntry {
@@ -61,13 +64,32 @@ export class RecordCache {
   readonly clean: CacheEntry = new CacheEntry()
   /** In the order in which they were opened, which is the order in which a task flushes them. */
   readonly stores = new Set<CachedStore>()
+  /**
+   * The entry that was found last for each hash of a key. V8's Map interns a string to look it up,
+   * which is slow for a key that has just been deserialized.
+   */
+  readonly #recent: (CacheEntry | null)[]
 
   constructor(maxBytes: number, keepsSources = false) {
     this.keepsSources = keepsSources
     this.maxBytes = maxBytes
+    const slots = 2 ** Math.ceil(Math.log2(1 + maxBytes / ENTRY_OVERHEAD_BYTES))
+    this.#recent = new Array<null>(Math.min(slots, MAX_RECENT_SLOTS)).fill(null)
+  }
+
+  /** Equal to `index.get(key)`. */
+  find(index: OrderedMap<CacheEntry>, key: string): CacheEntry | undefined {
+    if (key.length > MAX_RECENT_KEY_BYTES) return index.get(key)
+    const slot = this.#slotOf(key)
+    const recent = this.#recent[slot]
+    if (recent?.index === index && recent.key === key) return recent
+    const entry = index.get(key)
+    if (entry !== undefined) this.#recent[slot] = entry
+    return entry
   }
 
   remove(entry: CacheEntry): void {
+    if (entry.key.length <= MAX_RECENT_KEY_BYTES) this.#recent[this.#slotOf(entry.key)] = null
     entry.unlink()
     entry.index?.delete(entry.key)
     this.sizeBytes -= entry.sizeBytes
@@ -80,6 +102,15 @@ export class RecordCache {
       this.remove(this.clean.next)
     }
     return true
+  }
+
+  /** Uses the FNV-1a hash. */
+  #slotOf(key: string): number {
+    let hash = 0x811c_9dc5 | 0
+    for (let index = 0; index < key.length; index += 1) {
+      hash = Math.imul(hash ^ key.charCodeAt(index), 0x0100_0193)
+    }
+    return (hash ^ (hash >>> 15)) & (this.#recent.length - 1)
   }
 }
 
@@ -118,7 +149,7 @@ export class CachedStore implements ByteStore {
   }
 
   get(key: string): string | null {
-    const entry = this.#index.get(key)
+    const entry = this.#cache.find(this.#index, key)
     if (entry !== undefined) {
       if (!entry.isDirty) entry.moveToEndOf(this.#cache.clean)
       return entry.value
@@ -137,7 +168,7 @@ export class CachedStore implements ByteStore {
   put(key: string, value: string | null): void {
     const isMissing = key === this.#missingKey
     this.#missingKey = null
-    const cached = isMissing ? undefined : this.#index.get(key)
+    const cached = isMissing ? undefined : this.#cache.find(this.#index, key)
     const entry = cached ?? this.#add(key)
     if (!entry.isDirty && this.#cachesReads) entry.oldValue = isMissing ? null : cached?.value
     const { origin, timestampMs, headers } = this.#current

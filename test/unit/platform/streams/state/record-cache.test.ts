@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Serdes } from '../../../../../platform/streams/serdes/serdes.ts'
 import { RecordCache } from '../../../../../platform/streams/state/record-cache.ts'
@@ -30,6 +31,29 @@ it('forwards one update per key, in the order of the last writes', () => {
   store.flush()
   expect(updates).toEqual(['b:null>1', 'a:null>2', 'a:2>4', 'b:1>null'])
 })
+
+it.each([0, SMALL_BYTES, 2000])(
+  'keeps apart the keys of stores that share %i bytes',
+  (maxBytes) => {
+    const key = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 4 })
+    const step = fc.tuple(fc.nat(1), key, fc.option(fc.string()), fc.boolean())
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
+        const task = new StoreHarness(new RecordCache(maxBytes))
+        const stores = ['first', 'second'].map((name) => openCached(task, name))
+        const models = stores.map(() => new Map<string, string | null>())
+        for (const [index, each, value, flushes] of steps) {
+          const { store, api } = stores[index]!
+          expect(api.get(each)).toBe(models[index]!.get(each) ?? null)
+          api.put(each, value)
+          models[index]!.set(each, value)
+          if (flushes) store.flush()
+        }
+      }),
+      { numRuns: 30 },
+    )
+  },
+)
 
 it('has no listener unless both the store and the instance enable caching', () => {
   const uncached = new StoreHarness(new RecordCache(1000)).open(Stores.keyValue('store'))
