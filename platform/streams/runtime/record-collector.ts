@@ -23,6 +23,8 @@ const GUARD = new HeapGuard('the unsent output', FAN_OUT_FIX)
 
 type SentRecord = Pick<OutputRecord, 'topic' | 'storeName' | 'origin'> & Partial<OutputRecord>
 
+type PendingRecord = SentRecord & { readonly changelog: StoreLog | undefined }
+
 interface WaitingRecord {
   readonly record: OutputRecord
   readonly changelog: StoreLog | undefined
@@ -195,8 +197,10 @@ export class RecordCollector {
     this.#pendingCount += 1
     const { storeName, origin } = record
     const isRetained = this.#retainsRecords || record.isDeadLetter === true
-    const sent = isRetained ? record : { topic: record.topic, storeName, origin }
-    producer.produce(routed, this.#whenSent(sent, changelog))
+    const sent = isRetained
+      ? { ...record, changelog }
+      : { topic: record.topic, storeName, origin, changelog }
+    producer.produce(routed, this.#onSent, sent)
     this.#flushIfHalfFull()
     return true
   }
@@ -211,17 +215,18 @@ export class RecordCollector {
     })
   }
 
-  #whenSent(record: SentRecord, changelog: StoreLog | undefined): SendDone {
-    return (error, metadata) => {
-      this.#pendingCount -= 1
-      if (metadata === null) this.#onSendError(record, error)
-      else {
-        this.#context.reporter.metrics.producedRecords += 1
-        if (changelog !== undefined && metadata.offset >= 0) changelog.offset = metadata.offset + 1
-      }
-      if (this.#backlog.length > 0) this.#scheduleDrain()
-      else if (this.#pendingCount === MAX_PENDING_RECORDS - 1) this.#context.wake()
+  readonly #onSent: SendDone<PendingRecord> = (error, metadata, pending) => {
+    this.#pendingCount -= 1
+    if (metadata === null) {
+      const { changelog: _, ...record } = pending
+      this.#onSendError(record, error)
+    } else {
+      const { changelog } = pending
+      this.#context.reporter.metrics.producedRecords += 1
+      if (changelog !== undefined && metadata.offset >= 0) changelog.offset = metadata.offset + 1
     }
+    if (this.#backlog.length > 0) this.#scheduleDrain()
+    else if (this.#pendingCount === MAX_PENDING_RECORDS - 1) this.#context.wake()
   }
 
   async #fetchMetadata(topic: string): Promise<void> {

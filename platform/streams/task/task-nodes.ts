@@ -121,13 +121,14 @@ export class RunningProcessor implements TaskNode, OperatorContext {
       throw new TypeError('A forwarded record needs headers; pass those of the input record, or []')
     }
     current.timestampMs = record.timestampMs
-    current.headers = record.headers
+    // The headers rarely change, and storing a new array in an old object costs a write barrier.
+    if (record.headers !== headers) current.headers = record.headers
     try {
       if (childName === undefined) for (const child of children) child.process(record)
       else this.#child(childName).process(record)
     } finally {
       current.timestampMs = timestampMs
-      current.headers = headers
+      if (current.headers !== headers) current.headers = headers
     }
   }
 
@@ -235,9 +236,11 @@ export class RunningSink implements TaskNode {
   readonly name: string
   readonly #node: SinkNode
   readonly #task: TaskState
+  readonly #hasPartitioner: boolean
 
   constructor(node: SinkNode, task: TaskState) {
     this.name = node.name
+    this.#hasPartitioner = node.partitioner !== null || node.keySerde.partitionKey !== undefined
     this.#node = node
     this.#task = task
   }
@@ -276,7 +279,7 @@ export class RunningSink implements TaskNode {
       value,
       timestampMs: record.timestampMs,
       headers: record.headers,
-      partitioner: this.#partitionerFor(topic, record, key),
+      partitioner: this.#hasPartitioner ? this.#partitionerFor(topic, record, key) : null,
       storeName: null,
       origin: current.origin,
     })
@@ -288,7 +291,6 @@ export class RunningSink implements TaskNode {
     key: Buffer | null,
   ): OutputRecord['partitioner'] {
     const { partitioner, keySerde } = this.#node
-    if (partitioner === null && keySerde.partitionKey === undefined) return null
     return (count) => {
       const chosen = partitioner?.(topic, record.key, record.value, count) ?? null
       if (chosen === null) {
