@@ -18,6 +18,7 @@ import {
 import { Cluster } from '../../../src/client/network/cluster.ts'
 import { MetadataUpdater } from '../../../src/client/network/metadata-updater.ts'
 import { asPromise } from '../../../src/client/retry.ts'
+import { FetchedRecord } from '../task/fetched-record.ts'
 import type { InstanceContext } from './instance-context.ts'
 import type { ClientPrefix } from './streams-properties.ts'
 
@@ -74,6 +75,7 @@ export class PartitionReader {
       onOutOfRange: (partition) => onInvalid(partition),
       onTruncated: onInvalid,
       onError,
+      createRecord: (source, batch) => new FetchedRecord(source, batch),
     })
   }
 

@@ -2,7 +2,7 @@
 import { acceptLoss, canEncode, exceedsFloat, ROUNDED_NUMBER } from '../../../src/base/data-loss.ts'
 import { isInt64, readInt64, writeInt64 } from '../../../src/base/int64.ts'
 import type { Serde } from '../api/serde.ts'
-import { decodeShortAscii } from '../state/byte-strings.ts'
+import { decodeShortAscii, encodeShortAscii } from '../state/byte-strings.ts'
 import {
   decodeText,
   describeValue,
@@ -62,10 +62,12 @@ function floatingPointSerde(name: string, length: 4 | 8): Serde<number> {
 export const STRING_SERDE: Serde<string> = {
   serialize(value) {
     if (typeof value !== 'string') throw wrongType(STRING, 'a string', value)
+    const ascii = encodeShortAscii(value)
+    if (ascii !== null) return ascii
     if (!canEncode(value)) throw unpairedSurrogate(STRING)
     return Buffer.from(value)
   },
-  deserialize: (bytes) => decodeShortAscii(bytes) ?? decodeText(STRING, bytes),
+  deserialize: (bytes) => decodeShortAscii(bytes, 0, bytes.length) ?? decodeText(STRING, bytes),
 }
 
 export const LONG_SERDE: Serde<number> = {

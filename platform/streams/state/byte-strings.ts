@@ -2,8 +2,13 @@
 // are immutable, compare in Kafka's unsigned byte order, can be Map keys, and never keep a fetched
 // batch alive as a Buffer slice would.
 
+// The global `Buffer` is an accessor, which is slower to read than an import.
+import { Buffer } from 'node:buffer'
+
 export const INT64_BYTES = 8
 const MAX_SHORT_BYTES = 16
+/** Up to this length, a loop fills a Buffer faster than a native call. */
+const MAX_LOOP_BYTES = 24
 
 /** Reusable argument lists for `String.fromCharCode`, by length. */
 const CODE_LISTS = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => 0))
@@ -21,12 +26,12 @@ export function concatBytes(first: string, second: string): string {
   return String.fromCharCode(...codes)
 }
 
-/** Faster than a native call. Returns null if `bytes` is long or is not ASCII. */
-export function decodeShortAscii(bytes: Buffer): string | null {
-  const codes = bytes.length <= MAX_SHORT_BYTES ? CODE_LISTS[bytes.length] : undefined
+/** Faster than a native call. Returns null if the range is long or is not ASCII. */
+export function decodeShortAscii(bytes: Buffer, start: number, length: number): string | null {
+  const codes = length <= MAX_SHORT_BYTES ? CODE_LISTS[length] : undefined
   if (codes === undefined) return null
   for (let index = 0; index < codes.length; index += 1) {
-    const code = bytes[index] as number
+    const code = bytes[start + index] as number
     if (code > 127) return null
     codes[index] = code
   }
@@ -38,7 +43,22 @@ export function toByteString(bytes: Buffer): string {
 }
 
 export function toBuffer(bytes: string): Buffer {
-  return Buffer.from(bytes, 'latin1')
+  if (bytes.length > MAX_LOOP_BYTES) return Buffer.from(bytes, 'latin1')
+  const buffer = Buffer.allocUnsafe(bytes.length)
+  for (let index = 0; index < bytes.length; index += 1) buffer[index] = bytes.charCodeAt(index)
+  return buffer
+}
+
+/** Encodes text as UTF-8 faster than a native call. Returns null if it is long or is not ASCII. */
+export function encodeShortAscii(text: string): Buffer | null {
+  return text.length <= MAX_LOOP_BYTES && isAscii(text, 0) ? toBuffer(text) : null
+}
+
+export function isAscii(text: string, start: number): boolean {
+  for (let index = start; index < text.length; index += 1) {
+    if (text.charCodeAt(index) > 127) return false
+  }
+  return true
 }
 
 export function encodeInt32(value: number): string {
@@ -66,6 +86,30 @@ export function encodeInt64(value: number): string {
     (value >>> 16) & 255,
     (value >>> 8) & 255,
     value & 255,
+  )
+}
+
+/** Equal to `encodeInt64(first) + encodeInt64(second)`, without the strings in between. */
+export function encodeInt64Pair(first: number, second: number): string {
+  const firstHigh = Math.floor(first / 2 ** 32)
+  const secondHigh = Math.floor(second / 2 ** 32)
+  return String.fromCharCode(
+    firstHigh >>> 24,
+    (firstHigh >>> 16) & 255,
+    (firstHigh >>> 8) & 255,
+    firstHigh & 255,
+    first >>> 24,
+    (first >>> 16) & 255,
+    (first >>> 8) & 255,
+    first & 255,
+    secondHigh >>> 24,
+    (secondHigh >>> 16) & 255,
+    (secondHigh >>> 8) & 255,
+    secondHigh & 255,
+    second >>> 24,
+    (second >>> 16) & 255,
+    (second >>> 8) & 255,
+    second & 255,
   )
 }
 

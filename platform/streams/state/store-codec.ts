@@ -6,7 +6,9 @@ import {
   concatBytes,
   decodeInt64,
   encodeInt64,
+  encodeInt64Pair,
   INT64_BYTES,
+  isAscii,
   toBuffer,
   toByteString,
 } from './byte-strings.ts'
@@ -17,15 +19,10 @@ const MAX_UNSLICED_LENGTH = 12
 /** A serde for byte strings, bound to a store's changelog topic. */
 export interface StoreCodec {
   encode(value: unknown): string
+  /** Like `encode`, with the timestamp before the value. */
+  encodeTimestamped(value: unknown, timestampMs: number): string
   /** Reads from `start` to the end. */
   decode(bytes: string, start: number): unknown
-}
-
-function isAscii(text: string, start: number): boolean {
-  for (let index = start; index < text.length; index += 1) {
-    if (text.charCodeAt(index) > 127) return false
-  }
-  return true
 }
 
 /** Strings and longs, the usual keys and counts, are converted without a Buffer in between. */
@@ -35,25 +32,38 @@ export function storeCodec(serde: Serde<unknown>, topic: string): StoreCodec {
   const decode = (bytes: string, start: number): unknown =>
     rejectPromise(serde.deserialize(toBuffer(bytes.slice(start)), topic), topic)
   if (serde === STRING_SERDE) {
-    return {
+    return withTimestamps({
       encode: (value) =>
         typeof value === 'string' && value.length <= MAX_UNSLICED_LENGTH && isAscii(value, 0)
           ? value
           : encode(value),
       decode: (bytes, start) => (isAscii(bytes, start) ? bytes.slice(start) : decode(bytes, start)),
-    }
+    })
   }
+  const general = withTimestamps({ encode, decode })
   if (serde === LONG_SERDE) {
     return {
       encode: (value) =>
         Number.isSafeInteger(value) ? encodeInt64(value as number) : encode(value),
+      encodeTimestamped: (value, timestampMs) =>
+        Number.isSafeInteger(value)
+          ? encodeInt64Pair(timestampMs, value as number)
+          : general.encodeTimestamped(value, timestampMs),
       decode(bytes, start) {
         const value = bytes.length - start === INT64_BYTES ? decodeInt64(bytes, start) : NaN
         return Number.isSafeInteger(value) ? value : decode(bytes, start)
       },
     }
   }
-  return { encode, decode }
+  return general
+}
+
+function withTimestamps({ encode, decode }: Omit<StoreCodec, 'encodeTimestamped'>): StoreCodec {
+  return {
+    encode,
+    encodeTimestamped: (value, timestampMs) => concatBytes(encodeInt64(timestampMs), encode(value)),
+    decode,
+  }
 }
 
 /** Converts the keys and values of one store. A timestamped value starts with its timestamp. */
@@ -100,7 +110,7 @@ export class EntryCodec {
       )
     }
     if (plain === null || plain === undefined) return null
-    return concatBytes(encodeInt64(timestampMs), this.#values.encode(plain))
+    return this.#values.encodeTimestamped(plain, timestampMs)
   }
 
   decodeValue(bytes: string | null): unknown {

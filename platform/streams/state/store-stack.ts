@@ -152,9 +152,10 @@ export class StoreStack {
     return {
       api: front.api,
       restore: (record) => {
+        const changelogKey = record.key
         // Only a source topic, as for a global table, can hold a null key. Java skips it too.
-        if (record.key === null) return
-        const key = this.logged.restore(record.key, record)
+        if (changelogKey === null) return
+        const key = this.logged.restore(changelogKey, record)
         cached?.invalidate(key)
         front.onRestored?.(key)
       },

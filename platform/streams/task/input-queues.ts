@@ -3,10 +3,11 @@ import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { nullHint, RecordError } from '../api/errors.ts'
 import type { TimestampExtractor } from '../api/processor.ts'
 import { describeOrigin, type StreamsRecord } from '../api/record.ts'
-import { rejectPromise, SerdeNotReady } from '../api/serde.ts'
+import { rejectPromise, SerdeNotReady, type Serde } from '../api/serde.ts'
 import type { SourceNode } from '../topology/topology-graph.ts'
 import { findSource, type Subtopology } from '../topology/topology-plan.ts'
 import type { FailureHandling } from './failure-handling.ts'
+import { FetchedRecord } from './fetched-record.ts'
 import type { InputRecord, TaskEnvironment } from './task-environment.ts'
 import type { TaskState } from './task-state.ts'
 
@@ -83,13 +84,18 @@ export class InputQueue {
     let value: unknown = null
     let action = 'deserialize the key'
     try {
-      if (input.key !== null) key = this.source.keySerde.deserialize(input.key, topic)
+      key = deserializeKey(input, this.source.keySerde)
       action = 'deserialize the value'
-      if (input.value !== null) value = this.source.valueSerde.deserialize(input.value, topic)
+      value = deserializeValue(input, this.source.valueSerde)
     } catch (cause) {
       if (cause instanceof SerdeNotReady) throw cause
       const error = new RecordError('DESERIALIZATION', action, input, cause)
-      this.#failures.handle('deserialization', error, input, input)
+      this.#failures.handle(
+        'deserialization',
+        error,
+        { ...input, key: input.key, value: input.value },
+        input,
+      )
       return null
     }
     rejectPromise(key, topic)
@@ -212,6 +218,16 @@ export class InputQueues {
     }
     heap[index] = queue
   }
+}
+
+function deserializeKey(input: InputRecord, serde: Serde<unknown>): unknown {
+  if (input instanceof FetchedRecord) return input.deserializeKey(serde)
+  return input.key === null ? null : serde.deserialize(input.key, input.topic)
+}
+
+function deserializeValue(input: InputRecord, serde: Serde<unknown>): unknown {
+  if (input instanceof FetchedRecord) return input.deserializeValue(serde)
+  return input.value === null ? null : serde.deserialize(input.value, input.topic)
 }
 
 function headTimeMs(queue: InputQueue | undefined): number {
