@@ -3,23 +3,27 @@
  * records then survive into V8's old generation: at 50,000, memory and CPU use rose by a third.
  */
 const MAX_RECORDS = 4000
+/** Copied bytes take little heap, and fill several large batches before the first is acknowledged. */
+export const MAX_COPIED_RECORDS = 10_000
 
 /** Limits a source task's in-flight records and bytes. */
 export class SendWindow {
   readonly #maxBytes: number
+  readonly #maxRecords: number
   readonly #signal: AbortSignal
   #bytes = 0
   #records = 0
   #waiters: (() => void)[] = []
 
-  constructor(maxBytes: number, signal: AbortSignal) {
+  constructor(maxBytes: number, signal: AbortSignal, maxRecords = MAX_RECORDS) {
     this.#maxBytes = maxBytes
+    this.#maxRecords = maxRecords
     this.#signal = signal
     signal.addEventListener('abort', () => this.wake())
   }
 
   get isFull(): boolean {
-    return this.#records > 0 && (this.#bytes >= this.#maxBytes || this.#records >= MAX_RECORDS)
+    return this.#records > 0 && (this.#bytes >= this.#maxBytes || this.#records >= this.#maxRecords)
   }
 
   add(bytes: number): void {
@@ -31,7 +35,7 @@ export class SendWindow {
     this.#bytes -= bytes
     this.#records -= 1
     const hasDrained = this.#records === 0 || this.#bytes <= this.#maxBytes / 2
-    if (this.#waiters.length > 0 && hasDrained && this.#records <= MAX_RECORDS / 2) this.wake()
+    if (this.#waiters.length > 0 && hasDrained && this.#records <= this.#maxRecords / 2) this.wake()
   }
 
   /** Makes all waiters recheck their condition. */

@@ -3,13 +3,14 @@ import { ConfigError } from '../../../src/base/errors.ts'
 import type { Metric } from '../../api/metric.ts'
 import type { SourceConnectorPlugin, SourceTask } from '../../api/plugin-types.ts'
 import { adminSettings, sourceProducerSettings } from '../../config/client-settings.ts'
-import type { ConnectorConfig } from '../../config/connector-config.ts'
+import { copiesBytes, type ConnectorConfig } from '../../config/connector-config.ts'
 import { AtLeastOnce } from './at-least-once.ts'
 import type { ErrorOperator } from '../errors/error-operator.ts'
 import { ExactlyOnce } from './exactly-once.ts'
 import type { ConnectProducer } from '../kafka-clients.ts'
 import { SourceTaskMetrics } from '../metrics/task-metrics.ts'
 import type { SourceDelivery } from './source-delivery.ts'
+import { MAX_COPIED_RECORDS } from './send-window.ts'
 import { SourceOutput } from './source-output.ts'
 import { RunningSourceTask } from './source-task.ts'
 import {
@@ -66,6 +67,7 @@ export function createSourceTask(
   const output = new SourceOutput({
     producer,
     windowBytes: Number(settings['buffer.memory'] ?? DEFAULT_BUFFER_BYTES) / 2,
+    windowRecords: copiesBytes(config) ? MAX_COPIED_RECORDS : undefined,
     // A transactional batch is sent completely, even if the task is stopping.
     signal: isExactlyOnce ? lifecycle.cancelSignal : lifecycle.signal,
     onTopicUsed: options.onTopicUsed,

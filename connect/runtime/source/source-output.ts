@@ -17,6 +17,7 @@ interface PendingSend {
 export interface SourceOutputOptions {
   readonly producer: ConnectProducer
   readonly windowBytes: number
+  readonly windowRecords?: number
   /** Interrupts `waitForRoom`. */
   readonly signal: AbortSignal
   readonly onTopicUsed: (topic: string) => void
@@ -32,7 +33,7 @@ export class SourceOutput {
 
   constructor(options: SourceOutputOptions) {
     this.#options = options
-    this.#window = new SendWindow(options.windowBytes, options.signal)
+    this.#window = new SendWindow(options.windowBytes, options.signal, options.windowRecords)
   }
 
   get isFull(): boolean {
