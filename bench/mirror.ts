@@ -35,7 +35,7 @@ const { names, options } = parseMeasurements<typeof QUICK & { tasks: number }>(
   [
     countOption('--starts <n>', 'new processes for the first record', 15),
     countOption('--records <n>', '100 B records per run; a quarter as many of 1 KiB', 1_000_000),
-    countOption('--warm-up <n>', 'the least number of pairs that are not measured', 5),
+    countOption('--warm-up <n>', 'the least number of pairs that are not measured', 7),
     countOption('--pairs <n>', 'measured pairs of runs', 5),
     countOption('--tasks <n>', 'tasks.max', 1),
     countOption('--outage-seconds <n>', 'the duration of the outage', 40),
