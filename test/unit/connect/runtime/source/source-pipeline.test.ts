@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { optionalSchema } from '../../../../../connect/api/data/schema.ts'
 import { SILENT_CONTEXT } from '../../../../../connect/api/differences.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Serdes } from '../../../../../platform/streams/serdes/serdes.ts'
 import { RecordCache } from '../../../../../platform/streams/state/record-cache.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { deserializeOrNull, type Serde } from '../../../../../platform/streams/api/serde.ts'
 import { Serdes } from '../../../../../platform/streams/serdes/serdes.ts'
