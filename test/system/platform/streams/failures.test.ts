@@ -39,6 +39,21 @@ describe.concurrent('a bad record', () => {
     expect(await app.output(2)).toEqual(['1', '3'])
   })
 
+  it('reaches the exception handler with its bytes', async () => {
+    await using app = await TestApplication.create()
+    const failed: unknown[] = []
+    await app.start(jsonTopology(), {
+      deserializationExceptionHandler(_error, record) {
+        failed.push(record)
+        return 'continue'
+      },
+    })
+    await app.k.produce('in', [{ key: 'k', value: '{' }, '2'])
+    expect(await app.output(1)).toEqual(['2'])
+    const [key, value] = [Buffer.from('k'), Buffer.from('{')]
+    expect(failed).toMatchObject([{ key, value, sourceRawKey: key, sourceRawValue: value }])
+  })
+
   it('is reported and counted whenever it is skipped, and the log is limited', async () => {
     await using app = await TestApplication.create()
     const options = { deserializationExceptionHandler: skip }
