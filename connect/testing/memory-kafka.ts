@@ -3,6 +3,7 @@ import {
   type ConsumerRecord,
   type NewTopic,
   type RecordMetadata,
+  type SendDone,
 } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -95,10 +96,10 @@ export class MemoryKafka implements KafkaClients {
     const owner = this.#process
     const plain: ConnectProducer = {
       unknownProperties: [],
-      produce: (record, done, context) => {
+      produce: <Context>(record: Produced, done: SendDone<Context>, context?: Context) => {
         if (owner.isKilled) return
         this.#produce(record, (error, stored) => {
-          if (!owner.isKilled) done(error, stored, context!)
+          if (!owner.isKilled) done(error, stored, context as Context)
         })
       },
       close: (options) => {
@@ -195,7 +196,7 @@ export class MemoryKafka implements KafkaClients {
         if (open !== null) throw new Error('a transaction is open')
         open = []
       },
-      produce: (record, done, context) => {
+      produce: <Context>(record: Produced, done: SendDone<Context>, context?: Context) => {
         if (open === null) throw new Error('no transaction is open')
         open.push(record)
         const { topic } = record
@@ -204,7 +205,7 @@ export class MemoryKafka implements KafkaClients {
         const outcome = this.onSend(record)
         this.clock.after(1, 'memory.ack', () => {
           const error = fenced() ?? (outcome instanceof Error ? outcome : null)
-          done(error, error === null ? stored : null, context!)
+          done(error, error === null ? stored : null, context as Context)
         })
       },
       commitTransaction: () => end(true),

@@ -74,6 +74,7 @@ export class RecordCache {
     this.keepsSources = keepsSources
     this.maxBytes = maxBytes
     const slots = 2 ** Math.ceil(Math.log2(1 + maxBytes / ENTRY_OVERHEAD_BYTES))
+    // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` is far slower for this many slots
     this.#recent = new Array<null>(Math.min(slots, MAX_RECENT_SLOTS)).fill(null)
   }
 

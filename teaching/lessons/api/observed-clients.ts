@@ -69,7 +69,7 @@ export class ObservedProducer extends Producer {
         process.acknowledged += 1
         acknowledge?.(metadata, () => carriers.some(({ state }) => state !== 'broken'))
       }
-      done(error, metadata, context!)
+      done(error, metadata, context as Context)
     })
   }
 }

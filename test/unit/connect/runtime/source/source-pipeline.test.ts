@@ -27,7 +27,7 @@ const OPTIONS = {
 const BYTES = optionalSchema('BYTES')
 
 describe('a source record of bytes', () => {
-  it('skips the stages only if they would give the same result', () => {
+  it('skips the stages only if they would give the same result', async () => {
     const schema = fc.constantFrom(BYTES, BYTES, BYTES, optionalSchema('STRING'), null)
     const data = fc.constantFrom(null, Buffer.alloc(0), Buffer.from('bytes'), 'text')
     const headers = fc.constantFrom([], [], [{ key: 'h', schema: null, value: 'v' }])
@@ -40,15 +40,14 @@ describe('a source record of bytes', () => {
     })
     let skipped = 0
 
-    fc.assert(
+    await fc.assert(
       fc.property(fields, (each) => {
         const record = sourceRecord({ ...each, topic: 't', sourcePartition: {}, sourceOffset: {} })
         const taken = sourceWork(record)
         const expected = sourceWork(record)
-        if (takeBytes(taken)) {
-          skipped += 1
-          expect(runStages(sourceStages(OPTIONS), expected)).toBe(true)
-        }
+        const isTaken = takeBytes(taken)
+        if (isTaken) skipped += 1
+        expect(isTaken && runStages(sourceStages(OPTIONS), expected)).toBe(isTaken)
         expect(taken).toEqual(expected)
       }),
       { numRuns: 500 },

@@ -8,16 +8,16 @@ import {
 } from '../../../../../platform/streams/state/byte-strings.ts'
 
 describe('byte strings', () => {
-  it('encodes a pair of longs like two single ones', () => {
-    fc.assert(
+  it('encodes a pair of longs like two single ones', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), fc.maxSafeInteger(), (first, second) => {
         expect(encodeInt64Pair(first, second)).toBe(encodeInt64(first) + encodeInt64(second))
       }),
     )
   })
 
-  it('converts to the same bytes as Node', () => {
-    fc.assert(
+  it('converts to the same bytes as Node', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40, size: 'max' }), (array) => {
         const bytes = Buffer.from(array)
         expect(toBuffer(bytes.toString('latin1'))).toEqual(bytes)
@@ -25,11 +25,11 @@ describe('byte strings', () => {
     )
   })
 
-  it('serializes short and long text as UTF-8', () => {
+  it('serializes short and long text as UTF-8', async () => {
     const latin1 = fc.nat(255).map((code) => String.fromCharCode(code))
     const units = ['binary-ascii', 'binary', latin1] as const
     const text = fc.oneof(...units.map((unit) => fc.string({ unit, maxLength: 30, size: 'max' })))
-    fc.assert(
+    await fc.assert(
       fc.property(text, (value) => {
         expect(Serdes.string().serialize(value, 't')).toEqual(Buffer.from(value))
       }),

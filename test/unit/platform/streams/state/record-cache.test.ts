@@ -34,10 +34,10 @@ it('forwards one update per key, in the order of the last writes', () => {
 
 it.each([0, SMALL_BYTES, 2000])(
   'keeps apart the keys of stores that share %i bytes',
-  (maxBytes) => {
+  async (maxBytes) => {
     const key = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 4 })
     const step = fc.tuple(fc.nat(1), key, fc.option(fc.string()), fc.boolean())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
         const task = new StoreHarness(new RecordCache(maxBytes))
         const stores = ['first', 'second'].map((name) => openCached(task, name))

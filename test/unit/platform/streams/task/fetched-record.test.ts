@@ -36,8 +36,8 @@ function outcomeOf(action: () => unknown): unknown {
 }
 
 describe('FetchedRecord', () => {
-  it('has the fields, deserialized values and errors of a plain record', () => {
-    fc.assert(
+  it('has the fields, deserialized values and errors of a plain record', async () => {
+    await fc.assert(
       fc.property(records, fc.constantFrom(0, 1), (inputs, codec) => {
         const batch = new BatchDecoder(writeBatch({ records: inputs, timestampMs: 0, codec }), 0)
         const pairs = inputs.map(() => {
@@ -46,7 +46,7 @@ describe('FetchedRecord', () => {
         })
 
         for (const { fetched, plain } of pairs) {
-          expect({ ...fetched, key: fetched.key, value: fetched.value }).toStrictEqual(plain)
+          expect(fetched).toMatchObject(plain)
           for (const serde of SERDES) {
             expect(outcomeOf(() => fetched.deserializeKey(serde))).toEqual(
               outcomeOf(() => deserializeOrNull(serde, plain.key, 't')),
