@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ConnectWorker } from '../../fixture/launch/index.ts'
-import { median, rounded, type NamedFigures } from '../support/figures.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
-import { showProgress } from '../support/progress.ts'
+import type { Measurement } from '../support/measurement.ts'
+import { runPairs } from '../support/pairs.ts'
 import { endOffsets } from '../cluster/bench-topic.ts'
 import { TRANSACTION_ROWS, type CapturedDatabase } from './captured-databases.ts'
-import { MEMORY_ROWS, watchRun, type ConnectorBench, type RunFigures } from './connector-bench.ts'
+import { watchRun, type ConnectorBench, type RunFigures } from './connector-bench.ts'
 
 const PHASES = ['snapshot', 'streaming'] as const
 type CaptureRun = Readonly<Record<(typeof PHASES)[number], RunFigures>>
@@ -14,43 +14,57 @@ type CaptureRun = Readonly<Record<(typeof PHASES)[number], RunFigures>>
 /** Runs Kafkette's connector and Java's in turn, each on a worker that stays up. */
 export async function compareCapture(
   bench: ConnectorBench,
+  id: string,
+  label: string,
   database: CapturedDatabase,
-): Promise<NamedFigures> {
-  const { rows, pairs } = bench.options
+): Promise<readonly Measurement[]> {
+  const { rows } = bench.options
   const table = await filledTable(bench, database, rows)
   await using ours = await bench.startWorker('kafkette')
   await using java = await bench.startWorker('java', database.jars)
-  const runs = { Kafkette: [] as CaptureRun[], Java: [] as CaptureRun[] }
-  for (let pair = 0; pair <= pairs; pair += 1) {
-    showProgress(`Change data capture: pair ${pair} of ${pairs}`)
-    runs.Kafkette.push(await capture(bench, database, ours, table, rows))
-    runs.Java.push(await capture(bench, database, java, table, rows))
-  }
-  const figures: Record<string, number> = {}
-  for (const [name, [, ...measured]] of Object.entries(runs)) {
-    for (const phase of PHASES) {
-      const rates = measured.map((run) => run[phase].rowsPerSecond)
-      figures[`${name} ${phase}, rows/s`] = Math.round(median(rates))
-      const cpuMicros = median(measured.map((run) => run[phase].cpuMicros))
-      figures[`${name} ${phase}, CPU µs per row`] = rounded(cpuMicros)
-    }
-    figures[`${name} peak memory, MiB`] = Math.max(...measured.map(peakMibOf))
-  }
-  return figures
+  const sides = [
+    { name: 'Kafkette', worker: ours },
+    { name: 'Java', worker: java },
+  ]
+  const { runs, isPlateau } = await runPairs(label, sides, bench.options, async ({ worker }) => {
+    const run = await capture(bench, database, worker, table, rows)
+    return { ...run, rate: run.streaming.rate }
+  })
+
+  const valuesOf = (read: (run: CaptureRun) => number): Pick<Measurement, 'values' | 'peer'> => ({
+    values: runs[0]!.map(read),
+    peer: { name: 'Java', values: runs[1]!.map(read) },
+  })
+  const phases = PHASES.flatMap((phase): Measurement[] => [
+    {
+      id: `${id}.${phase}.rate`,
+      name: `${label} ${phase}`,
+      unit: 'rows/s',
+      better: 'higher',
+      ...valuesOf((run) => run[phase].rate),
+      isPlateau,
+    },
+    {
+      id: `${id}.${phase}.cpu`,
+      name: `${label} ${phase}, worker CPU`,
+      unit: 'µs/row',
+      better: 'lower',
+      ...valuesOf((run) => run[phase].cpuMicros),
+    },
+  ])
+  const memory = { id: `${id}.memory`, name: `${label}, peak memory`, unit: 'MiB' }
+  return [...phases, { ...memory, better: 'lower', ...valuesOf(peakMibOf) }]
 }
 
-export async function captureMemory(
+/** Returns the peak resident size of a new worker. */
+export async function capturePeakMib(
   bench: ConnectorBench,
   database: CapturedDatabase,
-): Promise<NamedFigures> {
-  const figures: Record<string, number> = {}
-  for (const rows of MEMORY_ROWS) {
-    const table = await filledTable(bench, database, rows)
-    await using worker = await bench.startWorker('kafkette')
-    const run = await capture(bench, database, worker, table, rows)
-    figures[`peak memory for ${rows} rows, MiB`] = peakMibOf(run)
-  }
-  return figures
+  rows: number,
+): Promise<number> {
+  const table = await filledTable(bench, database, rows)
+  await using worker = await bench.startWorker('kafkette')
+  return peakMibOf(await capture(bench, database, worker, table, rows))
 }
 
 /** Snapshots `table`, and then streams a backlog of inserts that built up while it was stopped. */

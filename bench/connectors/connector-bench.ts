@@ -6,6 +6,7 @@ import { debeziumPluginSettings } from '../../fixture/launch/servers/index.ts'
 import type { Cluster } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { callWorker, startWorker } from '../support/measured-worker.ts'
+import type { PairCounts } from '../support/pairs.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
 
 const POLL_MS = 25
@@ -17,20 +18,18 @@ const CONVERTERS = {
   'value.converter': JSON_CONVERTER,
   'value.converter.schemas.enable': 'false',
 }
-export const MEMORY_ROWS = [100_000, 1_000_000]
 
-export interface BenchOptions {
+export interface BenchOptions extends PairCounts {
   readonly cluster: Cluster
   readonly directory: string
   /** Kafkette, then Apache Kafka. */
   readonly distributions: readonly Distribution[]
   readonly rows: number
-  readonly pairs: number
 }
 
 export interface RunFigures {
-  /** From the first progress to the last, so that the task's startup does not count. */
-  readonly rowsPerSecond: number
+  /** Rows a second from the first progress to the last, so that the task's startup does not count. */
+  readonly rate: number
   /** The worker's CPU time per row in the same period. */
   readonly cpuMicros: number
   readonly peakMib: number
@@ -80,7 +79,7 @@ export async function watchRun(
     if (first !== null && now.done >= rows) {
       const measured = now.done - first.done
       return {
-        rowsPerSecond: (measured / (now.atMs - first.atMs)) * 1000,
+        rate: (measured / (now.atMs - first.atMs)) * 1000,
         cpuMicros: ((now.cpuMs - first.cpuMs) / measured) * 1000,
         peakMib,
       }

@@ -1,3 +1,4 @@
+import type { Cluster } from '../../fixture/index.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
 
 export type Order = {
@@ -23,6 +24,7 @@ export const ORDER_SCHEMA = {
   fields: Object.entries(FIELD_TYPES).map(([name, type]) => ({ name, type })),
 }
 export const NOTE = 'Leave the parcel at the back door, and ring twice'
+export const PRODUCE_ROWS = 10_000
 
 /** A system that a sink connector, or a bare loop, writes orders to. */
 export interface SinkTarget extends AsyncDisposable {
@@ -38,17 +40,24 @@ export interface SinkTarget extends AsyncDisposable {
   write(name: string, orders: readonly Order[]): Promise<unknown>
 }
 
+export function orderOf(id: number): Order {
+  return {
+    id,
+    customer: `customer-${id % 1000}`,
+    quantity: id % 10,
+    amount: id * 1.25,
+    created: 1_700_000_000_000 + id,
+    note: NOTE,
+  }
+}
+
 export function ordersFrom(afterId: number, count: number): readonly Order[] {
-  return Array.from({ length: count }, (_, index) => {
-    const id = afterId + index + 1
-    const created = 1_700_000_000_000 + id
-    return {
-      id,
-      customer: `customer-${id % 1000}`,
-      quantity: id % 10,
-      amount: id * 1.25,
-      created,
-      note: NOTE,
-    }
-  })
+  return Array.from({ length: count }, (_, index) => orderOf(afterId + index + 1))
+}
+
+export function avroSettings(cluster: Cluster, part: 'key' | 'value'): Properties {
+  return {
+    [`${part}.converter`]: 'io.confluent.connect.avro.AvroConverter',
+    [`${part}.converter.schema.registry.url`]: cluster.registry.url,
+  }
 }

@@ -1,99 +1,110 @@
 import type { ConnectWorker } from '../../fixture/launch/index.ts'
-import { median, rounded, type NamedFigures } from '../support/figures.ts'
+import type { Properties } from '../../fixture/launch/process/properties.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
-import { showProgress } from '../support/progress.ts'
-import { MEMORY_ROWS, watchRun, type ConnectorBench, type RunFigures } from './connector-bench.ts'
-import { ORDER_SCHEMA, ordersFrom, type SinkTarget } from './orders.ts'
+import type { Measurement } from '../support/measurement.ts'
+import { runPairs } from '../support/pairs.ts'
+import { watchRun, type ConnectorBench, type RunFigures } from './connector-bench.ts'
 
-const PRODUCE_ROWS = 10_000
+/** The records of one run, and the system that a connector or a bare loop writes them to. */
+export interface SinkLoad extends AsyncDisposable {
+  readonly rows: number
+  produce(topic: string): Promise<void>
+  /** Creates the table, index or directory of one run. */
+  create(name: string): Promise<unknown>
+  connector(name: string): Properties
+  /** How many records have been written. Must be cheap, because it is polled during the run. */
+  progress(name: string, topic: string): Promise<number>
+  /** The steps of the bare loop, with their rows ready. */
+  bareSteps(name: string): readonly (() => Promise<unknown>)[]
+  /** Rejects if the run has left a wrong result. */
+  finish?(name: string): Promise<void>
+}
 
 /** Runs the connector and the bare loop in turn. */
 export async function compareSink(
   bench: ConnectorBench,
-  target: SinkTarget,
-): Promise<NamedFigures> {
-  const { rows, pairs } = bench.options
-  await using topic = await filledTopic(bench, target, rows)
+  id: string,
+  label: string,
+  load: SinkLoad,
+): Promise<readonly Measurement[]> {
+  await using topic = await filledTopic(bench, load)
   await using worker = await bench.startWorker('kafkette')
-  const runs: { readonly sink: RunFigures; readonly bare: number }[] = []
-  for (let pair = 0; pair <= pairs; pair += 1) {
-    showProgress(`Sink: pair ${pair} of ${pairs}`)
-    const sink = await drain(bench, target, worker, topic.name, rows)
-    const bare = await bareRowsPerSecond(bench, target)
-    if (pair > 0) runs.push({ sink, bare })
-  }
-  return {
-    'batch size': target.batchRows,
-    'connector, rows/s': Math.round(median(runs.map(({ sink }) => sink.rowsPerSecond))),
-    'connector, CPU µs per row': rounded(median(runs.map(({ sink }) => sink.cpuMicros))),
-    'bare loop, rows/s': Math.round(median(runs.map(({ bare }) => bare))),
-    'median ratio': rounded(median(runs.map(({ sink, bare }) => sink.rowsPerSecond / bare))),
-  }
+  const sides = [
+    { name: 'Kafkette', run: () => drain(bench, load, worker, topic.name) },
+    { name: 'bare loop', run: () => runBareLoop(bench, load) },
+  ]
+  const { runs, isPlateau } = await runPairs(
+    label,
+    sides,
+    bench.options,
+    ({ run }): Promise<Pick<RunFigures, 'rate'> & Partial<RunFigures>> => run(),
+  )
+
+  const [ours = [], bare = []] = runs
+  return [
+    {
+      id: `${id}.rate`,
+      name: label,
+      unit: 'rows/s',
+      better: 'higher',
+      values: ours.map(({ rate }) => rate),
+      peer: { name: 'bare loop', values: bare.map(({ rate }) => rate) },
+      isPlateau,
+    },
+    {
+      id: `${id}.cpu`,
+      name: `${label}, worker CPU`,
+      unit: 'µs/row',
+      better: 'lower',
+      values: ours.map(({ cpuMicros }) => cpuMicros!),
+    },
+  ]
 }
 
-export async function sinkMemory(bench: ConnectorBench, target: SinkTarget): Promise<NamedFigures> {
-  const figures: Record<string, number> = {}
-  for (const rows of MEMORY_ROWS) {
-    await using topic = await filledTopic(bench, target, rows)
-    await using worker = await bench.startWorker('kafkette')
-    const { peakMib } = await drain(bench, target, worker, topic.name, rows)
-    figures[`peak memory for ${rows} rows, MiB`] = Math.round(peakMib)
-  }
-  return figures
+/** Returns the peak resident size of a new worker. */
+export async function sinkPeakMib(bench: ConnectorBench, load: SinkLoad): Promise<number> {
+  await using topic = await filledTopic(bench, load)
+  await using worker = await bench.startWorker('kafkette')
+  return (await drain(bench, load, worker, topic.name)).peakMib
 }
 
 async function drain(
   bench: ConnectorBench,
-  target: SinkTarget,
+  load: SinkLoad,
   worker: ConnectWorker,
   topic: string,
-  rows: number,
 ): Promise<RunFigures> {
   const name = bench.newName()
-  const avro = {
-    'value.converter': 'io.confluent.connect.avro.AvroConverter',
-    'value.converter.schema.registry.url': bench.options.cluster.registry.url,
-  }
-  await target.create(name)
-  await putConnector(worker, name, {
-    topics: topic,
-    ...(target.needsSchema && avro),
-    ...target.connector(name),
-  })
-  const figures = await watchRun(worker, name, rows, () => target.countRows(name, topic))
+  await load.create(name)
+  await putConnector(worker, name, { topics: topic, ...load.connector(name) })
+  const figures = await watchRun(worker, name, load.rows, () => load.progress(name, topic))
   await callWorker(worker, 'DELETE', `connectors/${name}`)
+  await load.finish?.(name)
   return figures
 }
 
-async function bareRowsPerSecond(bench: ConnectorBench, target: SinkTarget): Promise<number> {
-  const { rows } = bench.options
+async function runBareLoop(bench: ConnectorBench, load: SinkLoad): Promise<{ rate: number }> {
   const name = bench.newName()
-  const batches = Array.from({ length: rows / target.batchRows }, (_, index) =>
-    ordersFrom(index * target.batchRows, target.batchRows),
-  )
-  await target.create(name)
+  const steps = load.bareSteps(name)
+  await load.create(name)
+
   const startMs = performance.now()
-  for (const batch of batches) await target.write(name, batch)
-  return (rows / (performance.now() - startMs)) * 1000
+  for (const step of steps) await step()
+  const rate = (load.rows / (performance.now() - startMs)) * 1000
+
+  await load.finish?.(name)
+  return { rate }
 }
 
 async function filledTopic(
   bench: ConnectorBench,
-  target: SinkTarget,
-  rows: number,
+  load: SinkLoad,
 ): Promise<AsyncDisposable & { readonly name: string }> {
-  const { cluster } = bench.options
   const name = bench.newName()
-  const admin = adminOf(cluster)
+  const admin = adminOf(bench.options.cluster)
   await admin.createTopics([{ name, partitions: 1, replicationFactor: 1 }])
-  const options = target.needsSchema ? { valueSchema: { schema: ORDER_SCHEMA } } : {}
-  for (let done = 0; done < rows; done += PRODUCE_ROWS) {
-    const records = ordersFrom(done, PRODUCE_ROWS).map((order) => ({
-      value: target.needsSchema ? order : JSON.stringify(order),
-    }))
-    await cluster.produce(name, records, options)
-  }
+  await load.produce(name)
   const remove = async (): Promise<void> => {
     await admin.deleteTopics([name])
     await admin.close()
