@@ -146,6 +146,7 @@ export class Database {
       execute: (sql) => limit(session.execute(sql)),
       begin: () => limit(session.begin()),
       write: (statement, rows) => limit(session.write(statement, rows)),
+      ...(session.writeAll && { writeAll: (batches) => limit(session.writeAll!(batches)) }),
       openCursor: async (sql, batchRows) => {
         const cursor = await limit(session.openCursor(sql, batchRows))
         return { columns: cursor.columns, read: () => limit(cursor.read()) }

@@ -86,6 +86,11 @@ export interface WriteStatement {
   readonly values: readonly WrittenColumn[]
 }
 
+export interface WriteBatch {
+  readonly statement: WriteStatement
+  readonly rows: readonly (readonly Parameter[])[]
+}
+
 export interface NewColumn {
   readonly type: ValueType
   readonly scale: number
@@ -108,6 +113,8 @@ export interface Session {
   begin(): Promise<void>
   /** Has the effect of one statement per row, in order. Must be called in a transaction. */
   write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void>
+  /** Has the effect of `write` for each batch. The batches belong to one table. */
+  writeAll?(batches: readonly WriteBatch[]): Promise<void>
 }
 
 /**

@@ -13,10 +13,11 @@ import type {
   Parameter,
   Session,
   TableId,
+  WriteBatch,
   WriteStatement,
   WrittenColumn,
 } from '../../jdbc/dialect.ts'
-import { mysqlLiteral } from '../../jdbc/dialects/mysql-session.ts'
+import { mysqlLiteral } from '../../jdbc/dialects/mysql-statements.ts'
 import { splitTableName } from '../../jdbc/table-names.ts'
 import { valuesOf, type KeyedChange } from './change-reader.ts'
 import { sourceColumn, type SinkColumnType, type TypeMapping } from './column-type.ts'
@@ -36,11 +37,6 @@ export interface TargetTable {
   readonly sqlName: string
   /** The type name of each column. */
   readonly columns: ReadonlyMap<string, string>
-}
-
-export interface TargetBatch {
-  readonly statement: WriteStatement
-  readonly rows: readonly (readonly Parameter[])[]
 }
 
 export class TargetTables {
@@ -104,7 +100,7 @@ export class TargetTables {
   }
 
   /** The changes have the kind and the layout of `first`. */
-  batchOf(table: TargetTable, first: KeyedChange, changes: readonly KeyedChange[]): TargetBatch {
+  batchOf(table: TargetTable, first: KeyedChange, changes: readonly KeyedChange[]): WriteBatch {
     const { keys, values } = first.layout
     const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
     const kind = first.kind === 'delete' ? 'delete' : mode

@@ -1,10 +1,12 @@
-// Divides a batch into PostgreSQL statements of several rows.
+// Divides a batch into statements of several rows.
 import type { Parameter, WriteStatement } from '../dialect.ts'
 import type { JdbcTarget } from '../jdbc-url.ts'
 
 type Rows = readonly (readonly Parameter[])[]
 
-/** The protocol allows 65,535, but some proxies read the count as a signed integer. */
+/** For fewer rows, merging saves less time than it takes to inspect the table. */
+export const MIN_MERGED_ROWS = 8
+/** PostgreSQL's protocol allows 65,535, but some proxies read the count as a signed integer. */
 const MAX_PARAMETERS = 32_767
 
 export function maxRowsOf({ keys, values }: WriteStatement): number {
@@ -26,8 +28,8 @@ export function rewriteDifferenceOf(
   rows: Rows,
   target: JdbcTarget,
 ): string | null {
-  if (target.kind !== 'postgres' || !target.rewritesInserts || statement.values.length === 0)
-    return null
+  if (target.kind !== 'postgres' || !target.rewritesInserts) return null
+  if (statement.kind !== 'upsert' || statement.values.length === 0) return null
 
   for (const block of rewrittenBlocksOf(statement, rows)) {
     if (endOfStatement(statement, block, 0, block.length) === block.length) continue
@@ -36,20 +38,20 @@ export function rewriteDifferenceOf(
   return null
 }
 
-/** One upsert cannot change a row twice, so a repeated key starts the next statement. */
+/** One statement cannot change a row twice, so a repeated key starts the next statement. */
 export function endOfStatement(
-  { kind, keys }: WriteStatement,
+  { keys }: WriteStatement,
   rows: Rows,
   start: number,
   limit: number,
 ): number {
-  if (kind !== 'upsert') return limit
-
-  const seen = new Set<unknown>()
+  const seen = new Set<string>()
   for (let index = start; index < limit; index++) {
     const row = rows[index] ?? []
-    const isSimple = keys.length === 1 && typeof row[0] !== 'object'
-    const key = isSimple ? row[0] : row.slice(0, keys.length).map(keyText).join('\0')
+    const key =
+      keys.length === 1
+        ? keyText(row[0] ?? null)
+        : row.slice(0, keys.length).map(keyText).join('\0')
     if (seen.has(key)) return index
     seen.add(key)
   }

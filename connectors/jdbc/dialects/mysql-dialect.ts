@@ -12,7 +12,8 @@ import {
 } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
 import { dateTextOf, type SqlCalendar, type TemporalType, type Timestamp } from '../sql-calendar.ts'
-import { mysqlLiteral, MysqlSession } from './mysql-session.ts'
+import { MysqlSession } from './mysql-session.ts'
+import { mysqlLiteral } from './mysql-statements.ts'
 import { addressOf, createSocket } from './server-connection.ts'
 
 const CONFLICT_CODES = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_QUERY_INTERRUPTED']
@@ -78,7 +79,7 @@ export class MysqlDialect extends Dialect<MysqlTarget> {
     if (rejectsTruncation) setup.push(REJECT_TRUNCATION)
     if (sessionTimeZone !== null) setup.push(`time_zone = ${mysqlLiteral(sessionTimeZone)}`)
     await connection.query(setup.join())
-    return await MysqlSession.open(connection, this.target, this.calendar)
+    return await MysqlSession.open(connection, this, this.target, this.calendar)
   }
 
   classify(error: unknown): ErrorKind {

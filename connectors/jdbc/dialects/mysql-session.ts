@@ -1,9 +1,9 @@
 import type { Connection as CoreConnection } from 'mysql2'
-import type { Connection, FieldPacket } from 'mysql2/promise'
-import { javaDouble } from '../../../src/base/java-double.ts'
+import type { Connection, FieldPacket, ResultSetHeader } from 'mysql2/promise'
 import { DataError } from '../../../connect/api/index.ts'
 import type {
   Cell,
+  Dialect,
   SqlCursor,
   ListedTable,
   Parameter,
@@ -13,24 +13,16 @@ import type {
   TableDefinition,
   TableId,
   WriteStatement,
-  WrittenColumn,
 } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
-import {
-  applyExpression,
-  changeRowSql,
-  intoSql,
-  isParameterList,
-  listOf,
-  stringLiteral,
-} from './common-sql.ts'
+import { MIN_MERGED_ROWS } from './merged-rows.ts'
+import { mergeChanges, type MergedChange, type ShownColumn } from './mysql-merging.ts'
+import { mysqlLiteral, mysqlWriteSql } from './mysql-statements.ts'
 import { describeMysqlField } from './mysql-types.ts'
 
-/** A batch is divided into statements of about this length. */
-const STATEMENT_CHARS = 32_000
-/** The meaning of a backslash depends on `sql_mode`, so strings with these are sent in hex. */
-const NEEDS_HEX = /[\\\0]/
+/** SERVER_STATUS_IN_TRANS. */
+const IN_TRANSACTION = 1
 const SYSTEM_DATABASES = "('information_schema', 'mysql', 'performance_schema', 'sys')"
 const TABLE_TYPE = "IF(table_type = 'VIEW', 'VIEW', 'TABLE')"
 
@@ -39,21 +31,31 @@ export class MysqlSession implements Session {
   readonly #connection: Connection
   readonly #target: MysqlTarget
   readonly #calendar: SqlCalendar
+  readonly #dialect: Dialect
+  /** By table. They are read again in each transaction, because a table can change. */
+  readonly #columns = new Map<string, readonly ShownColumn[]>()
   #maxPacketBytes = 0
 
-  private constructor(connection: Connection, target: MysqlTarget, calendar: SqlCalendar) {
+  private constructor(
+    connection: Connection,
+    dialect: Dialect,
+    target: MysqlTarget,
+    calendar: SqlCalendar,
+  ) {
     this.schema = target.login.database
     this.#connection = connection
+    this.#dialect = dialect
     this.#target = target
     this.#calendar = calendar
   }
 
   static async open(
     connection: Connection,
+    dialect: Dialect,
     target: MysqlTarget,
     calendar: SqlCalendar,
   ): Promise<Session> {
-    const session = new MysqlSession(connection, target, calendar)
+    const session = new MysqlSession(connection, dialect, target, calendar)
     const [row] = await session.#select('SELECT @@max_allowed_packet')
     session.#maxPacketBytes = Number(row?.[0])
     return session
@@ -114,20 +116,45 @@ export class MysqlSession implements Session {
   }
 
   async begin(): Promise<void> {
+    this.#columns.clear()
     await this.execute('BEGIN')
   }
 
   async write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
-    let running: Promise<void> | undefined
+    const isChange = statement.kind === 'update' || statement.kind === 'delete'
+    if (!isChange || rows.length < MIN_MERGED_ROWS) return await this.#send(statement, rows)
+
+    const changes = mergeChanges(statement, rows, await this.#columnsOf(statement.table))
+    await runInOrder(changes, (change) => this.#sendMerged(statement, change))
+  }
+
+  async #send(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
+    await runInOrder(mysqlWriteSql(statement, rows), (sql) => this.execute(sql))
+  }
+
+  /** If the merged statement fails, one statement for each row finds the first error, if any. */
+  async #sendMerged(statement: WriteStatement, { sql, rows }: MergedChange): Promise<void> {
+    if (sql === null) return await this.#send(statement, rows)
     try {
-      // The server runs one statement while the next one is built.
-      for (const sql of mysqlWriteSql(statement, rows)) {
-        await running
-        running = this.execute(sql)
-      }
-    } finally {
-      await running
+      await this.execute(sql)
+    } catch (error) {
+      if (this.#dialect.classify(error) === 'transient') throw error
+      // Most errors roll back only their statement, but some end the transaction.
+      const [{ serverStatus }] = await this.#connection.query<ResultSetHeader>('DO 0')
+      if ((serverStatus & IN_TRANSACTION) === 0) throw error
+      await this.#send(statement, rows)
     }
+  }
+
+  async #columnsOf(table: string): Promise<readonly ShownColumn[]> {
+    let columns = this.#columns.get(table)
+    // If the table or a privilege is missing, the write reports that.
+    columns ??= await this.#select(`SHOW COLUMNS FROM ${table}`).catch((error: unknown) => {
+      if (this.#dialect.classify(error) === 'transient') throw error
+      return []
+    })
+    this.#columns.set(table, columns)
+    return columns
   }
 
   async #select(sql: string): Promise<readonly (readonly string[])[]> {
@@ -138,68 +165,17 @@ export class MysqlSession implements Session {
   }
 }
 
-/** A list is a function's arguments. Throws `DataError` for a number that MySQL cannot store. */
-export function mysqlLiteral(value: Parameter): string {
-  if (typeof value === 'string') {
-    return NEEDS_HEX.test(value)
-      ? `_utf8mb4 X'${Buffer.from(value).toString('hex')}'`
-      : stringLiteral(value)
-  }
-  if (typeof value === 'number' && !Number.isFinite(value)) {
-    throw new DataError(`MySQL cannot store the number ${value}`)
-  }
-  if (isParameterList(value)) return value.map(mysqlLiteral).join()
-  if (typeof value === 'boolean') return value ? '1' : '0'
-  return Buffer.isBuffer(value) ? `X'${value.toString('hex')}'` : String(value)
-}
-
-/**
- * MySQL applies the rows of an INSERT in order, each with its constraints and triggers. A DELETE of
- * several rows would visit them in the order of an index.
- */
-export function* mysqlWriteSql(
-  statement: WriteStatement,
-  rows: readonly (readonly Parameter[])[],
-): Generator<string> {
-  const { kind, keys, values } = statement
-  if (kind === 'update' || kind === 'delete') {
-    for (const row of rows) {
-      yield changeRowSql(statement, (column, index) => valueSql(column, row[index] ?? null))
+/** The server runs one statement while the next one is built. */
+async function runInOrder<T>(items: Iterable<T>, run: (item: T) => Promise<void>): Promise<void> {
+  let running: Promise<void> | undefined
+  try {
+    for (const item of items) {
+      await running
+      running = run(item)
     }
-    return
+  } finally {
+    await running
   }
-
-  const changes = listOf(values.length === 0 ? keys : values, (name) => `${name} = VALUES(${name})`)
-  const prefix = `INSERT ${intoSql(statement)}`
-  const suffix = kind === 'upsert' ? ` ON DUPLICATE KEY UPDATE ${changes}` : ''
-  for (const list of tupleListsOf([...keys, ...values], rows)) yield prefix + list + suffix
-}
-
-/** MySQL takes a literal's type from its notation, so a float is written as Java writes it. */
-function valueSql(column: WrittenColumn | undefined, value: Parameter): string {
-  const isFloat = column?.type === 'FLOAT64' || column?.type === 'FLOAT32'
-  const literal =
-    isFloat && Number.isFinite(value) ? javaDouble(Number(value)) : mysqlLiteral(value)
-  return applyExpression(column, literal)
-}
-
-function* tupleListsOf(
-  columns: readonly WrittenColumn[],
-  rows: readonly (readonly Parameter[])[],
-): Generator<string> {
-  let list = ''
-  for (const row of rows) {
-    let tuple = '('
-    for (let index = 0; index < row.length; index++) {
-      tuple += (index === 0 ? '' : ',') + valueSql(columns[index], row[index] ?? null)
-    }
-    if (list !== '' && list.length + tuple.length > STATEMENT_CHARS) {
-      yield list
-      list = ''
-    }
-    list += list === '' ? `${tuple})` : `,${tuple})`
-  }
-  yield list
 }
 
 /** Pauses the connection whenever it holds a full batch. */

@@ -65,7 +65,7 @@ export class PostgresDialect extends Dialect<PostgresTarget> {
     // The output formats are set again, because the URL's parameters must not override them.
     await client.query(OUTPUT_FORMATS)
     const { rows } = await client.query<{ name: string | null }>('SELECT current_schema() AS name')
-    return new PostgresSession(client, rows[0]?.name ?? null, this.calendar, this.target)
+    return new PostgresSession(client, rows[0]?.name ?? null, this.calendar, this, this.target)
   }
 
   classify(error: unknown): ErrorKind {

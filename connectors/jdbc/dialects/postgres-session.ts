@@ -1,5 +1,6 @@
 import type { Client, FieldDef } from 'pg'
 import type {
+  Dialect,
   SqlCursor,
   ListedTable,
   Parameter,
@@ -7,6 +8,7 @@ import type {
   Session,
   TableDefinition,
   TableId,
+  WriteBatch,
   WriteStatement,
 } from '../dialect.ts'
 import type { PostgresTarget } from '../jdbc-url.ts'
@@ -47,9 +49,10 @@ export class PostgresSession implements Session {
     client: Client,
     schema: string | null,
     calendar: SqlCalendar,
+    dialect: Dialect,
     target: PostgresTarget,
   ) {
-    this.#writer = new PostgresWriter(client, target)
+    this.#writer = new PostgresWriter(client, dialect, target)
     this.#client = client
     this.schema = schema
     this.#calendar = calendar
@@ -108,7 +111,11 @@ export class PostgresSession implements Session {
   }
 
   async write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
-    await this.#writer.write(statement, rows)
+    await this.#writer.write([{ statement, rows }])
+  }
+
+  async writeAll(batches: readonly WriteBatch[]): Promise<void> {
+    await this.#writer.write(batches)
   }
 
   async #describeFields(fields: readonly FieldDef[]): Promise<readonly ResultColumn[]> {

@@ -2,96 +2,146 @@
 import type { Client } from 'pg'
 import { Decimal } from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
-import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
+import type { Dialect, Parameter, WriteBatch, WriteStatement } from '../dialect.ts'
 import type { PostgresTarget } from '../jdbc-url.ts'
-import { applyExpression, changeRowSql, intoSql, isParameterList, listOf } from './common-sql.ts'
-import { endOfStatement, maxRowsOf, rewrittenBlocksOf } from './merged-rows.ts'
-
-type Rows = readonly (readonly Parameter[])[]
+import { isParameterList } from './common-sql.ts'
+import { groupByOccurrence } from './independent-rows.ts'
+import { endOfStatement, maxRowsOf, MIN_MERGED_ROWS, rewrittenBlocksOf } from './merged-rows.ts'
+import { MERGING_SQL, NO_MERGING, type Merging } from './postgres-merging.ts'
+import { deleteAnySql, postgresWriteSql } from './postgres-statements.ts'
 
 interface Query {
   readonly text: string
   readonly name?: string
+  readonly values?: unknown[]
 }
 
 const STATEMENT_ROWS = 250
-/** For fewer rows, merging saves less time than the query `ALLOWS_MERGING` takes. */
-const MIN_MERGED_ROWS = 8
 /** After an error, the server rejects and logs every statement that is already in the pipeline. */
 const MAX_PIPELINED = 250
 /** Prepared statements keep their memory on the server until the session ends. */
 const MAX_PREPARED = 64
 const CARDINALITY_VIOLATION = '21000'
-/**
- * Triggers, rules and policies see where a statement ends. Foreign keys and deferrable constraints
- * are triggers too, and only a reference to another table is independent of the other rows.
- */
-const ALLOWS_MERGING = `SELECT 1 FROM pg_catalog.pg_class c
-  WHERE c.oid = to_regclass($1) AND c.relkind = 'r' AND NOT c.relhasrules AND NOT c.relrowsecurity
-    AND NOT EXISTS (SELECT 1 FROM pg_catalog.pg_trigger t
-      WHERE t.tgrelid = c.oid AND t.tgfoid::regproc::text NOT LIKE '"RI_FKey_check%')`
+/** `statement_timeout` may allow one row, but not several. */
+const QUERY_CANCELED = '57014'
 
 export class PostgresWriter {
   readonly #client: Client
+  readonly #dialect: Dialect
   readonly #maxPrepared: number
   readonly #rewritesInserts: boolean
   readonly #prepared = new Map<string, Query>()
   /** Tables whose keys can be equal although their text differs, as with citext. */
-  readonly #writtenRowByRow = new Set<string>()
+  readonly #upsertedRowByRow = new Set<string>()
 
-  constructor(client: Client, { prepareThreshold, rewritesInserts }: PostgresTarget) {
-    this.#rewritesInserts = rewritesInserts
+  constructor(client: Client, dialect: Dialect, target: PostgresTarget) {
     this.#client = client
-    this.#maxPrepared = prepareThreshold > 0 ? MAX_PREPARED : 0
+    this.#dialect = dialect
+    this.#rewritesInserts = target.rewritesInserts
+    this.#maxPrepared = target.prepareThreshold > 0 ? MAX_PREPARED : 0
   }
 
-  /** Must be called in a transaction. */
-  async write(statement: WriteStatement, rows: Rows): Promise<void> {
-    // An UPDATE or a DELETE of several rows would visit them in the order of its query plan.
-    const isInsert = statement.kind === 'insert' || statement.kind === 'upsert'
+  /** The batches belong to one table. Must be called in a transaction. */
+  async write(batches: readonly WriteBatch[]): Promise<void> {
+    const { statement } = batches[0]!
+    const rowCount = batches.reduce((sum, { rows }) => sum + rows.length, 0)
+    const merging = rowCount < MIN_MERGED_ROWS ? NO_MERGING : await this.#mergingOf(statement)
 
-    if (isInsert && rows.length >= MIN_MERGED_ROWS && (await this.#allowsMerging(statement))) {
-      await this.#sendMerged(statement, rows, Math.min(STATEMENT_ROWS, maxRowsOf(statement)))
-    } else if (isInsert && this.#rewritesInserts) {
-      for (const block of rewrittenBlocksOf(statement, rows)) {
-        await this.#sendMerged(statement, block, block.length)
-      }
-    } else {
-      await this.#send(statement, rows, 1)
-    }
+    // A single INSERT or DELETE may repeat a key.
+    const needsGroups = batches.length > 1 || ['upsert', 'update'].includes(statement.kind)
+    const groups =
+      needsGroups && merging.keyTypes !== null ? groupByOccurrence(batches, merging.keyTypes) : null
+    if (groups !== null) return await this.#sendOrRepeat(this.#groupQueries(groups), batches)
+
+    for (const batch of batches) await this.#writeInOrder(batch, merging)
   }
 
   /** The result is not cached, because a trigger can be added while the task runs. */
-  async #allowsMerging({ table }: WriteStatement): Promise<boolean> {
-    const query = this.#prepare(ALLOWS_MERGING, () => ALLOWS_MERGING)
-    const { rows } = await this.#client.query({ ...query, values: [table] })
-    return rows.length > 0
+  async #mergingOf({ table, keys }: WriteStatement): Promise<Merging> {
+    const query = this.#prepare(MERGING_SQL, () => MERGING_SQL)
+    const values = [table, keys.map(({ name }) => name)]
+    const { rows } = await this.#client.query<{ merging: string }>({ ...query, values })
+    return rows[0] === undefined ? NO_MERGING : (JSON.parse(rows[0].merging) as Merging)
   }
 
-  async #sendMerged(statement: WriteStatement, rows: Rows, maxRows: number): Promise<void> {
-    if (statement.kind === 'insert') return await this.#send(statement, rows, maxRows)
-    if (this.#writtenRowByRow.has(statement.table)) return await this.#send(statement, rows, 1)
+  async #writeInOrder(batch: WriteBatch, merging: Merging): Promise<void> {
+    const { statement, rows } = batch
+    const isInsert = statement.kind === 'insert' || statement.kind === 'upsert'
+    const isLong = rows.length >= MIN_MERGED_ROWS
 
+    if (isLong && statement.kind === 'delete' && merging.deletes) {
+      await this.#sendOrRepeat(this.#groupQueries([batch]), [batch])
+    } else if (isLong && isInsert && merging.inserts) {
+      await this.#sendInserts(batch, statementRowsOf(statement))
+    } else if (isInsert && this.#rewritesInserts) {
+      for (const block of rewrittenBlocksOf(statement, rows)) {
+        await this.#sendInserts({ statement, rows: block }, block.length)
+      }
+    } else {
+      await this.#send(this.#queries(batch, 1))
+    }
+  }
+
+  async #sendInserts(batch: WriteBatch, maxRows: number): Promise<void> {
+    const { kind, table } = batch.statement
+    if (kind === 'insert') return await this.#send(this.#queries(batch, maxRows))
+    if (this.#upsertedRowByRow.has(table)) return await this.#send(this.#queries(batch, 1))
+    await this.#sendOrRepeat(this.#queries(batch, maxRows, true), [batch])
+  }
+
+  /** If a merged statement fails, one statement for each row finds the first error, if any. */
+  async #sendOrRepeat(merged: Iterable<Query>, batches: readonly WriteBatch[]): Promise<void> {
     await this.#client.query('SAVEPOINT merged')
     try {
-      await this.#send(statement, rows, maxRows)
+      await this.#send(merged)
     } catch (error) {
-      if (!hasDriverCode(error, CARDINALITY_VIOLATION)) throw error
-      this.#writtenRowByRow.add(statement.table)
+      const isTransient = this.#dialect.classify(error) === 'transient'
+      if (isTransient && !hasDriverCode(error, QUERY_CANCELED)) throw error
+      if (hasDriverCode(error, CARDINALITY_VIOLATION)) {
+        this.#upsertedRowByRow.add(batches[0]!.statement.table)
+      }
+
       await this.#client.query('ROLLBACK TO merged')
-      await this.#send(statement, rows, 1)
+      for (const batch of batches) await this.#send(this.#queries(batch, 1))
     }
     await this.#client.query('RELEASE merged')
   }
 
   /** The statements are pipelined, so the server runs one while the driver encodes the next. */
-  async #send(statement: WriteStatement, rows: Rows, maxRows: number): Promise<void> {
+  async #send(queries: Iterable<Query>): Promise<void> {
+    const results: Promise<unknown>[] = []
+    // The first error is the cause. The later statements fail because it aborted the transaction.
+    for (const query of queries) {
+      results.push(this.#client.query(query))
+      if (results.length === MAX_PIPELINED) await Promise.all(results.splice(0))
+    }
+    await Promise.all(results)
+  }
+
+  /** The order of the rows within each batch must not matter. */
+  *#groupQueries(batches: readonly WriteBatch[]): Generator<Query> {
+    for (const batch of batches) {
+      const { statement, rows } = batch
+      const [key, secondKey] = statement.keys
+      if (rows.length < MIN_MERGED_ROWS) {
+        yield* this.#queries(batch, 1)
+      } else if (statement.kind !== 'delete' || secondKey || key!.typeName.startsWith('_')) {
+        yield* this.#queries(batch, statementRowsOf(statement))
+      } else {
+        const text = deleteAnySql(statement.table, key!)
+        const query = this.#prepare(`${key!.typeName} ${text}`, () => text)
+        yield { ...query, values: [arrayOf(rows.map((row) => row[0]!))] }
+      }
+    }
+  }
+
+  *#queries({ statement, rows }: WriteBatch, maxRows: number, mayRepeat = false): Generator<Query> {
     // Only statements of the full size are prepared, because the other sizes rarely repeat.
     let full: Query | undefined
-    const results: Promise<unknown>[] = []
 
     for (let start = 0; start < rows.length;) {
-      const end = endOfStatement(statement, rows, start, Math.min(start + maxRows, rows.length))
+      const limit = Math.min(start + maxRows, rows.length)
+      const end = mayRepeat ? endOfStatement(statement, rows, start, limit) : limit
       const values: unknown[] = []
       for (const row of rows.slice(start, end)) for (const value of row) values.push(bind(value))
 
@@ -99,13 +149,8 @@ export class PostgresWriter {
         end - start === maxRows
           ? (full ??= this.#prepareWrite(statement, maxRows))
           : { text: postgresWriteSql(statement, end - start) }
-      results.push(this.#client.query({ text, name, values }))
+      yield { text, name, values }
       start = end
-
-      // The first error is the cause. The later statements fail because it aborted the transaction.
-      if (results.length === MAX_PIPELINED || end === rows.length) {
-        await Promise.all(results.splice(0))
-      }
     }
   }
 
@@ -127,22 +172,13 @@ export class PostgresWriter {
   }
 }
 
-/** The parameters are numbered in the order of the rows' values. */
-export function postgresWriteSql(statement: WriteStatement, rowCount: number): string {
-  const { kind, table, keys, values } = statement
-  if (kind === 'update' || kind === 'delete') {
-    return changeRowSql(statement, (column, index) => applyExpression(column, `$${index + 1}`))
-  }
+function statementRowsOf(statement: WriteStatement): number {
+  return Math.min(STATEMENT_ROWS, maxRowsOf(statement))
+}
 
-  const columns = [...keys, ...values]
-  let parameter = 0
-  const next = (column: WrittenColumn): string => applyExpression(column, `$${++parameter}`)
-  const rows = Array.from({ length: rowCount }, () => `(${columns.map(next).join()})`).join()
-  if (kind === 'insert') return `INSERT ${intoSql(statement)}${rows}`
-
-  const changes = listOf(values, (name) => `${name} = EXCLUDED.${name}`)
-  const action = values.length === 0 ? 'NOTHING' : `UPDATE SET ${changes}`
-  return `INSERT INTO ${table} AS target (${listOf(columns)}) VALUES ${rows} ON CONFLICT (${listOf(keys)}) DO ${action}`
+/** The driver would quote and escape each number. */
+function arrayOf(items: readonly Parameter[]): unknown {
+  return items.every(Number.isSafeInteger) ? `{${items.join()}}` : bind(items)
 }
 
 function bind(value: Parameter): unknown {

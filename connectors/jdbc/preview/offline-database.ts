@@ -13,9 +13,9 @@ import type {
   WriteStatement,
 } from '../dialect.ts'
 import { isParameterList, stringLiteral } from '../dialects/common-sql.ts'
-import { mysqlWriteSql } from '../dialects/mysql-session.ts'
+import { mysqlWriteSql } from '../dialects/mysql-statements.ts'
 import { convertSql, oracleWriteSql } from '../dialects/oracle-statements.ts'
-import { postgresWriteSql } from '../dialects/postgres-writer.ts'
+import { postgresWriteSql } from '../dialects/postgres-statements.ts'
 import { sqliteWriteSql } from '../dialects/sqlite-writer.ts'
 import type { JdbcTarget } from '../jdbc-url.ts'
 import { RejectedRowError, UnusableTableError } from '../sink/write-errors.ts'

@@ -13,7 +13,7 @@ import {
 import { UNPAIRED_SURROGATE } from '../../../src/base/data-loss.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
-import type { Parameter, Session, WriteStatement } from '../dialect.ts'
+import type { Parameter, Session, WriteBatch, WriteStatement } from '../dialect.ts'
 import { isParameterList } from '../dialects/common-sql.ts'
 import { rewriteDifferenceOf } from '../dialects/merged-rows.ts'
 import { JavaTableCache } from './java-table-cache.ts'
@@ -25,7 +25,7 @@ import {
   javaToleranceOf,
   RejectedRowError,
 } from './write-errors.ts'
-import { batchesOf, inJavaOrder, type RowWrite } from './write-order.ts'
+import { batchesOf, groupByTable, inJavaOrder, type RowWrite } from './write-order.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
 const ORDER_DIFFERENCE =
@@ -213,17 +213,32 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async #send(writes: readonly RowWrite[], session: Session): Promise<void> {
-    for (const { statement, rows } of batchesOf(this.#order(writes), this.#values['batch.size'])) {
-      this.#table = `the table ${statement.table}`
-      const difference = rewriteDifferenceOf(statement, rows, this.#database.target)
-      if (difference !== null && followsJava(this.#context, difference)) {
-        throw new RejectedRowError(strictModeProblem(difference))
+    const { target } = this.#database
+    const isStrict = this.#context.strict === true
+    const isRowByRow = isStrict && target.kind === 'mysql' && target.sendsSingleRows
+    const batchSize = this.#values['batch.size']
+
+    for (const batches of groupByTable(batchesOf(this.#order(writes), batchSize), batchSize)) {
+      this.#table = `the table ${batches[0]!.statement.table}`
+      // In strict mode, an error in one batch must precede a difference in the next.
+      if (session.writeAll !== undefined && !isStrict) {
+        for (const batch of batches) this.#checkRewrite(batch)
+        await session.writeAll(batches)
+        continue
       }
 
-      const { target } = this.#database
-      const isRowByRow =
-        this.#context.strict === true && target.kind === 'mysql' && target.sendsSingleRows
-      await (isRowByRow ? this.#sendEach(statement, rows, session) : session.write(statement, rows))
+      for (const { statement, rows } of batches) {
+        this.#checkRewrite({ statement, rows })
+        if (isRowByRow) await this.#sendEach(statement, rows, session)
+        else await session.write(statement, rows)
+      }
+    }
+  }
+
+  #checkRewrite({ statement, rows }: WriteBatch): void {
+    const difference = rewriteDifferenceOf(statement, rows, this.#database.target)
+    if (difference !== null && followsJava(this.#context, difference)) {
+      throw new RejectedRowError(strictModeProblem(difference))
     }
   }
 

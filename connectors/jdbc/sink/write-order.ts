@@ -2,7 +2,7 @@
 import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
 import { javaHash } from '../../../src/base/java-hash.ts'
 import { sameSchema, type SinkRecord } from '../../../connect/api/index.ts'
-import type { Parameter, TableId, WriteStatement } from '../dialect.ts'
+import type { Parameter, TableId, WriteBatch } from '../dialect.ts'
 import type { JdbcTarget } from '../jdbc-url.ts'
 import type { WritePlan } from './write-planner.ts'
 
@@ -12,15 +12,10 @@ export interface RowWrite {
   readonly row: readonly Parameter[]
 }
 
-export interface WriteBatch {
-  readonly statement: WriteStatement
-  readonly rows: RowWrite['row'][]
-}
-
 /** Consecutive rows with the same statement are a batch. */
 export function batchesOf(writes: readonly RowWrite[], batchSize: number): readonly WriteBatch[] {
   const batches: WriteBatch[] = []
-  let last: WriteBatch | undefined
+  let last: (WriteBatch & { readonly rows: RowWrite['row'][] }) | undefined
   for (const { plan, row } of writes) {
     if (last?.statement !== plan.statement || last.rows.length >= batchSize) {
       last = { statement: plan.statement, rows: [] }
@@ -29,6 +24,26 @@ export function batchesOf(writes: readonly RowWrite[], batchSize: number): reado
     last.rows.push(row)
   }
   return batches
+}
+
+/** Groups consecutive batches of one table, as long as they have at most `batchSize` rows. */
+export function groupByTable(
+  batches: readonly WriteBatch[],
+  batchSize: number,
+): readonly (readonly WriteBatch[])[] {
+  const groups: WriteBatch[][] = []
+  let rowCount = 0
+  for (const batch of batches) {
+    const last = groups.at(-1)
+    rowCount += batch.rows.length
+    if (last?.[0]?.statement.table === batch.statement.table && rowCount <= batchSize) {
+      last.push(batch)
+    } else {
+      groups.push([batch])
+      rowCount = batch.rows.length
+    }
+  }
+  return groups
 }
 
 /**

@@ -1,0 +1,125 @@
+// Merges MySQL's updates and deletes. With ORDER BY, one statement changes its rows in the order of
+// the batch, each with its constraints and triggers.
+import { Decimal } from '../../../connect/api/index.ts'
+import { quoteMysqlName } from '../../databases/mysql.ts'
+import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
+import { endOfStatement } from './merged-rows.ts'
+import { STATEMENT_CHARS, valueSql } from './mysql-statements.ts'
+
+type Rows = readonly (readonly Parameter[])[]
+/** Whether the server treats a value in a list or in a CASE as it treats the value alone. */
+type IsPlain = (value: Parameter, column: WrittenColumn) => boolean
+
+/** A row of SHOW COLUMNS: the name, the type, whether it is nullable, and the kind of key. */
+export type ShownColumn = readonly string[]
+
+export interface MergedChange {
+  /** Null if each row needs its own statement. */
+  readonly sql: string | null
+  readonly rows: Rows
+}
+
+/** The server searches the statement's keys for each row, so more rows would be slower. */
+const STATEMENT_ROWS = 250
+
+const isInteger: IsPlain = (value, { type }) =>
+  (typeof value === 'bigint' || Number.isSafeInteger(value)) && !type.startsWith('FLOAT')
+const isString: IsPlain = (value) => typeof value === 'string'
+const isBytes: IsPlain = (value) => Buffer.isBuffer(value)
+
+/** An UPDATE must know which keys are equal, and for text only the server knows that. */
+const UPDATE_KEYS: readonly (readonly [RegExp, IsPlain])[] = [
+  [/^(?:tiny|small|medium|big)?int/, isInteger],
+  [/^(?:var)?binary/, isBytes],
+]
+const DELETE_KEYS: typeof UPDATE_KEYS = [...UPDATE_KEYS, [/^(?:var)?char/, isString]]
+const VALUES: typeof UPDATE_KEYS = [
+  [/^tinyint/, (value, column) => typeof value === 'boolean' || isInteger(value, column)],
+  ...DELETE_KEYS,
+  [/^(?:\w*text|date|time|enum|json)/, isString],
+  [/^\w*blob/, isBytes],
+  [/^(?:double|float)/, (value) => Number.isFinite(value)],
+  // An exponent would make the CASE a double, and long values could exceed its precision.
+  [/^decimal/, (value) => value instanceof Decimal && /^[\d.-]{1,30}$/.test(value.toString())],
+]
+
+/** Merges rows only if their keys are the primary key, so that each matches one row at most. */
+export function* mergeChanges(
+  statement: WriteStatement,
+  rows: Rows,
+  shown: readonly ShownColumn[],
+): Generator<MergedChange> {
+  const columns = [...statement.keys, ...statement.values]
+  const checks = checksOf(statement, shown)
+
+  for (let start = 0; start < rows.length;) {
+    const limit = Math.min(start + STATEMENT_ROWS, rows.length)
+    const last = statement.kind === 'update' ? endOfStatement(statement, rows, start, limit) : limit
+    const literals: string[][] = columns.map(() => [])
+    let end = start
+    for (let chars = 0; end < last && chars < STATEMENT_CHARS; end++) {
+      const row = rows[end]!
+      if (!row.every((value, at) => checks[at]?.(value, columns[at]!) === true)) break
+      for (let at = 0; at < row.length; at++) {
+        const literal = valueSql(columns[at], row[at]!)
+        literals[at]!.push(literal)
+        chars += literal.length
+      }
+    }
+
+    const sql = end - start > 1 ? changeRowsSql(statement, literals) : null
+    end = Math.max(end, start + 1)
+    yield { sql, rows: rows.slice(start, end) }
+    start = end
+  }
+}
+
+/** Has an entry for each column whose values may be merged. */
+function checksOf(
+  { kind, keys, values }: WriteStatement,
+  shown: readonly ShownColumn[],
+): readonly (IsPlain | undefined)[] {
+  const find = ({ name }: WrittenColumn): ShownColumn | undefined =>
+    shown.find(([field = '']) => name === field || name === quoteMysqlName(field))
+  const checkOf = (column: WrittenColumn, types: typeof VALUES): IsPlain | undefined =>
+    column.expression === undefined
+      ? types.find(([type]) => type.test(find(column)?.[1] ?? ''))?.[1]
+      : undefined
+
+  const primaryKey = shown.filter((column) => column[3] === 'PRI')
+  const isPrimary = keys.length > 0 && keys.every((key) => find(key)?.[3] === 'PRI')
+  if (!isPrimary || keys.length !== primaryKey.length) return []
+
+  return [
+    ...keys.map((key) => checkOf(key, kind === 'delete' ? DELETE_KEYS : UPDATE_KEYS)),
+    ...values.map((column): IsPlain => {
+      const check = checkOf(column, VALUES)
+      return (value) => value === null || check?.(value, column) === true
+    }),
+  ]
+}
+
+/** `literals` has the values of each column. */
+function changeRowsSql(
+  { kind, table, keys, values }: WriteStatement,
+  literals: readonly (readonly string[])[],
+): string {
+  const first = literals[0]!
+  const key = keys.length === 1 ? keys[0]!.name : null
+  const matches =
+    key !== null
+      ? first
+      : first.map((_, row) =>
+          keys.map(({ name }, at) => `${name} = ${literals[at]![row]}`).join(' AND '),
+        )
+  const caseOf = (results: readonly (string | number)[]): string =>
+    `CASE ${key ?? ''}${matches.map((match, row) => ` WHEN ${match} THEN ${results[row]}`).join('')} END`
+
+  const list = matches.join(key === null ? ' OR ' : ',')
+  const where = key === null ? list : `${key} IN (${list})`
+  const order = key === null ? caseOf([...matches.keys()]) : `FIELD(${key},${list})`
+  const changes = values.map(({ name }, at) => `${name} = ${caseOf(literals[keys.length + at]!)}`)
+  const action =
+    kind === 'delete' ? `DELETE FROM ${table}` : `UPDATE ${table} SET ${changes.join()}`
+  return `${action} WHERE ${where} ORDER BY ${order}`
+}
