@@ -19,6 +19,10 @@ export interface MergedChange {
   readonly rows: Rows
 }
 
+/** Without this hint, the server may scan a small table, which locks all its rows. */
+const INDEX_HINT = '/*+ INDEX(target PRIMARY) */'
+/** Is 1 from MySQL 8.0.20, which added the hint, and 0 on MariaDB. */
+export const HAS_INDEX_HINT = '0 /*!80020 + 1 */'
 /** The server searches the statement's keys for each row, so more rows would be slower. */
 const STATEMENT_ROWS = 250
 
@@ -120,6 +124,8 @@ function changeRowsSql(
   const order = key === null ? caseOf([...matches.keys()]) : `FIELD(${key},${list})`
   const changes = values.map(({ name }, at) => `${name} = ${caseOf(literals[keys.length + at]!)}`)
   const action =
-    kind === 'delete' ? `DELETE FROM ${table}` : `UPDATE ${table} SET ${changes.join()}`
+    kind === 'delete'
+      ? `DELETE ${INDEX_HINT} FROM ${table} AS target`
+      : `UPDATE ${INDEX_HINT} ${table} AS target SET ${changes.join()}`
   return `${action} WHERE ${where} ORDER BY ${order}`
 }

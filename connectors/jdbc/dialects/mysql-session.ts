@@ -17,7 +17,12 @@ import type {
 import type { MysqlTarget } from '../jdbc-url.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
 import { MIN_MERGED_ROWS } from './merged-rows.ts'
-import { mergeChanges, type MergedChange, type ShownColumn } from './mysql-merging.ts'
+import {
+  HAS_INDEX_HINT,
+  mergeChanges,
+  type MergedChange,
+  type ShownColumn,
+} from './mysql-merging.ts'
 import { mysqlLiteral, mysqlWriteSql } from './mysql-statements.ts'
 import { describeMysqlField } from './mysql-types.ts'
 
@@ -35,6 +40,7 @@ export class MysqlSession implements Session {
   /** By table. They are read again in each transaction, because a table can change. */
   readonly #columns = new Map<string, readonly ShownColumn[]>()
   #maxPacketBytes = 0
+  #hasIndexHint = false
 
   private constructor(
     connection: Connection,
@@ -56,7 +62,8 @@ export class MysqlSession implements Session {
     calendar: SqlCalendar,
   ): Promise<Session> {
     const session = new MysqlSession(connection, dialect, target, calendar)
-    const [row] = await session.#select('SELECT @@max_allowed_packet')
+    const [row] = await session.#select(`SELECT @@max_allowed_packet, ${HAS_INDEX_HINT}`)
+    session.#hasIndexHint = row?.[1] === '1'
     session.#maxPacketBytes = Number(row?.[0])
     return session
   }
@@ -105,14 +112,7 @@ export class MysqlSession implements Session {
   }
 
   async execute(sql: string): Promise<void> {
-    // The server would close the connection instead of reporting the error.
-    const isLong = sql.length * 3 >= this.#maxPacketBytes
-    if (isLong && Buffer.byteLength(sql) + 16 >= this.#maxPacketBytes) {
-      throw new DataError(
-        `The row is larger than max_allowed_packet (${this.#maxPacketBytes} bytes)`,
-      )
-    }
-    await this.#connection.query(sql)
+    await this.#execute(sql)
   }
 
   async begin(): Promise<void> {
@@ -122,7 +122,9 @@ export class MysqlSession implements Session {
 
   async write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
     const isChange = statement.kind === 'update' || statement.kind === 'delete'
-    if (!isChange || rows.length < MIN_MERGED_ROWS) return await this.#send(statement, rows)
+    if (!isChange || !this.#hasIndexHint || rows.length < MIN_MERGED_ROWS) {
+      return await this.#send(statement, rows)
+    }
 
     const changes = mergeChanges(statement, rows, await this.#columnsOf(statement.table))
     await runInOrder(changes, (change) => this.#sendMerged(statement, change))
@@ -136,11 +138,15 @@ export class MysqlSession implements Session {
   async #sendMerged(statement: WriteStatement, { sql, rows }: MergedChange): Promise<void> {
     if (sql === null) return await this.#send(statement, rows)
     try {
-      await this.execute(sql)
+      // A DELETE stops silently at a row that one of its cascades has removed, so it is repeated.
+      for (let left = rows.length; left > 0;) {
+        const { affectedRows } = await this.#execute(sql)
+        left = statement.kind === 'delete' && affectedRows > 0 ? left - affectedRows : 0
+      }
     } catch (error) {
       if (this.#dialect.classify(error) === 'transient') throw error
       // Most errors roll back only their statement, but some end the transaction.
-      const [{ serverStatus }] = await this.#connection.query<ResultSetHeader>('DO 0')
+      const { serverStatus } = await this.#execute('DO 0')
       if ((serverStatus & IN_TRANSACTION) === 0) throw error
       await this.#send(statement, rows)
     }
@@ -155,6 +161,17 @@ export class MysqlSession implements Session {
     })
     this.#columns.set(table, columns)
     return columns
+  }
+
+  async #execute(sql: string): Promise<ResultSetHeader> {
+    // The server would close the connection instead of reporting the error.
+    const isLong = sql.length * 3 >= this.#maxPacketBytes
+    if (isLong && Buffer.byteLength(sql) + 16 >= this.#maxPacketBytes) {
+      throw new DataError(
+        `The row is larger than max_allowed_packet (${this.#maxPacketBytes} bytes)`,
+      )
+    }
+    return (await this.#connection.query<ResultSetHeader>(sql))[0]
   }
 
   async #select(sql: string): Promise<readonly (readonly string[])[]> {

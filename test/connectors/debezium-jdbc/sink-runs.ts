@@ -143,7 +143,7 @@ export async function runOnKafkette(
         // A task that is not tolerant does not call its reporter.
         const errantRecords =
           'errors.log.enable' in settings ? { report: () => Promise.resolve() } : null
-        await task.start(settings, { ...context, errantRecords })
+        await task.start(settings, { ...context, errantRecords, ...overrides })
         taskSettings = JSON.stringify(settings)
       }
       let offset = 0

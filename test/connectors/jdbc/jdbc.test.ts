@@ -20,6 +20,7 @@ import { postgresSinkCases, sinkCases } from './sink-cases.ts'
 import { mysqlSourceCases, sourceCases } from './source-cases.ts'
 import { strictCases } from './strict-cases.ts'
 import { TestDatabase, type Kind } from './test-database.ts'
+import { batchCases } from './writes/batch-cases.ts'
 import { changeCases, writeCases } from './writes/write-cases.ts'
 
 // No result may depend on the time zone of the worker's process.
@@ -131,6 +132,9 @@ describe('JDBC connectors', () => {
   })
   describe.concurrent.each(['postgresql', 'mysql'] as const)('values and order on %s', (kind) => {
     writeCases(kind, get(kind))
+  })
+  describe.concurrent.each(['postgresql', 'mysql'] as const)('batches on %s', (kind) => {
+    batchCases(kind, get(kind))
   })
   describe.concurrent('sql.complex.types.enable', () => {
     complexTypeCases(get('postgresql'))
