@@ -4,14 +4,14 @@ import { Decimal } from '../../../connect/api/index.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
 import { endOfStatement } from './merged-rows.ts'
-import { STATEMENT_CHARS, valueSql } from './mysql-statements.ts'
+import { mysqlLiteral, STATEMENT_CHARS, valueSql } from './mysql-statements.ts'
 
 type Rows = readonly (readonly Parameter[])[]
 /** Whether the server treats a value in a list or in a CASE as it treats the value alone. */
 type IsPlain = (value: Parameter, column: WrittenColumn) => boolean
 
 /** A row of SHOW COLUMNS: the name, the type, whether it is nullable, and the kind of key. */
-export type ShownColumn = readonly string[]
+type ShownColumn = readonly string[]
 
 export interface MergedChange {
   /** Null if each row needs its own statement. */
@@ -24,7 +24,9 @@ const INDEX_HINT = '/*+ INDEX(target PRIMARY) */'
 /** Is 1 from MySQL 8.0.20, which added the hint, and 0 on MariaDB. */
 export const HAS_INDEX_HINT = '0 /*!80020 + 1 */'
 /** The server searches the statement's keys for each row, so more rows would be slower. */
-const STATEMENT_ROWS = 250
+export const ORDERED_ROWS = 250
+/** Many more keys would exceed `range_optimizer_max_mem_size`, and the table would be scanned. */
+const UNORDERED_ROWS = 1000
 
 const isInteger: IsPlain = (value, { type }) =>
   (typeof value === 'bigint' || Number.isSafeInteger(value)) && !type.startsWith('FLOAT')
@@ -47,17 +49,39 @@ const VALUES: typeof UPDATE_KEYS = [
   [/^decimal/, (value) => value instanceof Decimal && /^[\d.-]{1,30}$/.test(value.toString())],
 ]
 
+/**
+ * Returns a query whose result is 1 if the order of a table's deletes cannot matter. The catalog
+ * hides triggers from a user who lacks the TRIGGER privilege.
+ */
+export function allowsAnyOrderSql(table: string): string {
+  const [, database, name] = /^(?:`([^`]+)`\.)?`?([^`.]+)`?$/.exec(table) ?? []
+  if (name === undefined) return 'SELECT 0'
+
+  const schema = database === undefined ? 'DATABASE()' : mysqlLiteral(database)
+  const isGranted = `privilege_type = 'TRIGGER'
+    AND grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')`
+  return `SELECT (
+      EXISTS (SELECT 1 FROM information_schema.user_privileges WHERE ${isGranted} AND NOT @@partial_revokes)
+      OR EXISTS (SELECT 1 FROM information_schema.schema_privileges WHERE ${isGranted} AND table_schema = ${schema}))
+    AND NOT EXISTS (SELECT 1 FROM information_schema.triggers
+      WHERE event_object_schema = ${schema} AND event_object_table = ${mysqlLiteral(name)})
+    AND NOT EXISTS (SELECT 1 FROM information_schema.referential_constraints
+      WHERE unique_constraint_schema = ${schema} AND referenced_table_name = ${mysqlLiteral(name)}
+        AND (table_name = referenced_table_name OR delete_rule NOT IN ('RESTRICT', 'NO ACTION')))`
+}
+
 /** Merges rows only if their keys are the primary key, so that each matches one row at most. */
 export function* mergeChanges(
   statement: WriteStatement,
   rows: Rows,
   shown: readonly ShownColumn[],
+  isOrdered: boolean,
 ): Generator<MergedChange> {
   const columns = [...statement.keys, ...statement.values]
   const checks = checksOf(statement, shown)
 
   for (let start = 0; start < rows.length;) {
-    const limit = Math.min(start + STATEMENT_ROWS, rows.length)
+    const limit = Math.min(start + (isOrdered ? ORDERED_ROWS : UNORDERED_ROWS), rows.length)
     const last = statement.kind === 'update' ? endOfStatement(statement, rows, start, limit) : limit
     const literals: string[][] = columns.map(() => [])
     let end = start
@@ -71,7 +95,7 @@ export function* mergeChanges(
       }
     }
 
-    const sql = end - start > 1 ? changeRowsSql(statement, literals) : null
+    const sql = end - start > 1 ? changeRowsSql(statement, literals, isOrdered) : null
     end = Math.max(end, start + 1)
     yield { sql, rows: rows.slice(start, end) }
     start = end
@@ -107,6 +131,7 @@ function checksOf(
 function changeRowsSql(
   { kind, table, keys, values }: WriteStatement,
   literals: readonly (readonly string[])[],
+  isOrdered: boolean,
 ): string {
   const first = literals[0]!
   const key = keys.length === 1 ? keys[0]!.name : null
@@ -127,5 +152,5 @@ function changeRowsSql(
     kind === 'delete'
       ? `DELETE ${INDEX_HINT} FROM ${table} AS target`
       : `UPDATE ${INDEX_HINT} ${table} AS target SET ${changes.join()}`
-  return `${action} WHERE ${where} ORDER BY ${order}`
+  return `${action} WHERE ${where}${isOrdered ? ` ORDER BY ${order}` : ''}`
 }

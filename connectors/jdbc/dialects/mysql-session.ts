@@ -18,10 +18,11 @@ import type { MysqlTarget } from '../jdbc-url.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
 import { MIN_MERGED_ROWS } from './merged-rows.ts'
 import {
+  allowsAnyOrderSql,
+  ORDERED_ROWS,
   HAS_INDEX_HINT,
   mergeChanges,
   type MergedChange,
-  type ShownColumn,
 } from './mysql-merging.ts'
 import { mysqlLiteral, mysqlWriteSql } from './mysql-statements.ts'
 import { describeMysqlField } from './mysql-types.ts'
@@ -37,8 +38,8 @@ export class MysqlSession implements Session {
   readonly #target: MysqlTarget
   readonly #calendar: SqlCalendar
   readonly #dialect: Dialect
-  /** By table. They are read again in each transaction, because a table can change. */
-  readonly #columns = new Map<string, readonly ShownColumn[]>()
+  /** The results of catalog queries. They last for one transaction, because a table can change. */
+  readonly #inspected = new Map<string, readonly (readonly string[])[]>()
   #maxPacketBytes = 0
   #hasIndexHint = false
 
@@ -116,7 +117,7 @@ export class MysqlSession implements Session {
   }
 
   async begin(): Promise<void> {
-    this.#columns.clear()
+    this.#inspected.clear()
     await this.execute('BEGIN')
   }
 
@@ -126,7 +127,12 @@ export class MysqlSession implements Session {
       return await this.#send(statement, rows)
     }
 
-    const changes = mergeChanges(statement, rows, await this.#columnsOf(statement.table))
+    const { kind, table } = statement
+    const columns = await this.#inspect(`SHOW COLUMNS FROM ${table}`)
+    // For fewer rows, ORDER BY takes less time than this query.
+    const isLong = kind === 'delete' && rows.length > ORDERED_ROWS
+    const allowsAnyOrder = isLong && (await this.#inspect(allowsAnyOrderSql(table)))[0]?.[0] === '1'
+    const changes = mergeChanges(statement, rows, columns, !allowsAnyOrder)
     await runInOrder(changes, (change) => this.#sendMerged(statement, change))
   }
 
@@ -152,15 +158,15 @@ export class MysqlSession implements Session {
     }
   }
 
-  async #columnsOf(table: string): Promise<readonly ShownColumn[]> {
-    let columns = this.#columns.get(table)
-    // If the table or a privilege is missing, the write reports that.
-    columns ??= await this.#select(`SHOW COLUMNS FROM ${table}`).catch((error: unknown) => {
+  /** If the table or a privilege is missing, this returns no rows, and the write reports it. */
+  async #inspect(sql: string): Promise<readonly (readonly string[])[]> {
+    let rows = this.#inspected.get(sql)
+    rows ??= await this.#select(sql).catch((error: unknown) => {
       if (this.#dialect.classify(error) === 'transient') throw error
       return []
     })
-    this.#columns.set(table, columns)
-    return columns
+    this.#inspected.set(sql, rows)
+    return rows
   }
 
   async #execute(sql: string): Promise<ResultSetHeader> {

@@ -8,7 +8,7 @@ import { isParameterList } from './common-sql.ts'
 import { groupByOccurrence } from './independent-rows.ts'
 import { endOfStatement, maxRowsOf, MIN_MERGED_ROWS, rewrittenBlocksOf } from './merged-rows.ts'
 import { MERGING_SQL, NO_MERGING, type Merging } from './postgres-merging.ts'
-import { deleteAnySql, postgresWriteSql } from './postgres-statements.ts'
+import { arrayWriteSql, columnArraysOf, postgresWriteSql } from './postgres-statements.ts'
 
 interface Query {
   readonly text: string
@@ -17,6 +17,8 @@ interface Query {
 }
 
 const STATEMENT_ROWS = 250
+/** The server starts on the first arrays while the next ones are built. */
+const ARRAY_ROWS = 500
 /** After an error, the server rejects and logs every statement that is already in the pipeline. */
 const MAX_PIPELINED = 250
 /** Prepared statements keep their memory on the server until the session ends. */
@@ -86,7 +88,7 @@ export class PostgresWriter {
     const { kind, table } = batch.statement
     if (kind === 'insert') return await this.#send(this.#queries(batch, maxRows))
     if (this.#upsertedRowByRow.has(table)) return await this.#send(this.#queries(batch, 1))
-    await this.#sendOrRepeat(this.#queries(batch, maxRows, true), [batch])
+    await this.#sendOrRepeat(this.#queries(batch, maxRows), [batch])
   }
 
   /** If a merged statement fails, one statement for each row finds the first error, if any. */
@@ -120,28 +122,28 @@ export class PostgresWriter {
 
   /** The order of the rows within each batch must not matter. */
   *#groupQueries(batches: readonly WriteBatch[]): Generator<Query> {
-    for (const batch of batches) {
-      const { statement, rows } = batch
-      const [key, secondKey] = statement.keys
-      if (rows.length < MIN_MERGED_ROWS) {
-        yield* this.#queries(batch, 1)
-      } else if (statement.kind !== 'delete' || secondKey || key!.typeName.startsWith('_')) {
-        yield* this.#queries(batch, statementRowsOf(statement))
-      } else {
-        const text = deleteAnySql(statement.table, key!)
-        const query = this.#prepare(`${key!.typeName} ${text}`, () => text)
-        yield { ...query, values: [arrayOf(rows.map((row) => row[0]!))] }
+    for (const { statement, rows } of batches) {
+      const text = arrayWriteSql(statement)
+      const isInsert = statement.kind === 'insert' || statement.kind === 'upsert'
+      const size = statement.kind === 'delete' ? rows.length : ARRAY_ROWS
+
+      for (let start = 0; start < rows.length; start += size) {
+        const part = { statement, rows: rows.slice(start, start + size) }
+        const values = columnArraysOf(part)
+        if (values === null) yield* this.#queries(part, isInsert ? statementRowsOf(statement) : 1)
+        else yield { ...this.#prepare(`${typesOf(statement)} ${text}`, () => text), values }
       }
     }
   }
 
-  *#queries({ statement, rows }: WriteBatch, maxRows: number, mayRepeat = false): Generator<Query> {
+  *#queries({ statement, rows }: WriteBatch, maxRows: number): Generator<Query> {
     // Only statements of the full size are prepared, because the other sizes rarely repeat.
     let full: Query | undefined
 
     for (let start = 0; start < rows.length;) {
       const limit = Math.min(start + maxRows, rows.length)
-      const end = mayRepeat ? endOfStatement(statement, rows, start, limit) : limit
+      const end =
+        statement.kind === 'upsert' ? endOfStatement(statement, rows, start, limit) : limit
       const values: unknown[] = []
       for (const row of rows.slice(start, end)) for (const value of row) values.push(bind(value))
 
@@ -154,10 +156,8 @@ export class PostgresWriter {
     }
   }
 
-  /** A parameter without a cast keeps the type that its column had when it was prepared. */
   #prepareWrite(statement: WriteStatement, rowCount: number): Query {
-    const types = [...statement.keys, ...statement.values].map(({ typeName }) => typeName)
-    const key = `${rowCount} ${types.join()} ${postgresWriteSql(statement, 1)}`
+    const key = `${rowCount} ${typesOf(statement)} ${postgresWriteSql(statement, 1)}`
     return this.#prepare(key, () => postgresWriteSql(statement, rowCount))
   }
 
@@ -176,9 +176,9 @@ function statementRowsOf(statement: WriteStatement): number {
   return Math.min(STATEMENT_ROWS, maxRowsOf(statement))
 }
 
-/** The driver would quote and escape each number. */
-function arrayOf(items: readonly Parameter[]): unknown {
-  return items.every(Number.isSafeInteger) ? `{${items.join()}}` : bind(items)
+/** A parameter without a cast keeps the type that its column had when it was prepared. */
+function typesOf({ keys, values }: WriteStatement): string {
+  return [...keys, ...values].map(({ typeName }) => typeName).join()
 }
 
 function bind(value: Parameter): unknown {
