@@ -79,15 +79,22 @@ export function* mergeChanges(
 ): Generator<MergedChange> {
   const columns = [...statement.keys, ...statement.values]
   const checks = checksOf(statement, shown)
+  const isPlain = (row: Rows[number]): boolean =>
+    row.every((value, at) => checks[at]?.(value, columns[at]!) === true)
 
   for (let start = 0; start < rows.length;) {
+    if (!isPlain(rows[start]!)) {
+      yield { sql: null, rows: [rows[start++]!] }
+      continue
+    }
+
     const limit = Math.min(start + (isOrdered ? ORDERED_ROWS : UNORDERED_ROWS), rows.length)
     const last = statement.kind === 'update' ? endOfStatement(statement, rows, start, limit) : limit
     const literals: string[][] = columns.map(() => [])
     let end = start
     for (let chars = 0; end < last && chars < STATEMENT_CHARS; end++) {
       const row = rows[end]!
-      if (!row.every((value, at) => checks[at]?.(value, columns[at]!) === true)) break
+      if (!isPlain(row)) break
       for (let at = 0; at < row.length; at++) {
         const literal = valueSql(columns[at], row[at]!)
         literals[at]!.push(literal)
@@ -96,7 +103,6 @@ export function* mergeChanges(
     }
 
     const sql = end - start > 1 ? changeRowsSql(statement, literals, isOrdered) : null
-    end = Math.max(end, start + 1)
     yield { sql, rows: rows.slice(start, end) }
     start = end
   }

@@ -71,7 +71,7 @@ export class PostgresWriter {
     const isInsert = statement.kind === 'insert' || statement.kind === 'upsert'
     const isLong = rows.length >= MIN_MERGED_ROWS
 
-    if (isLong && statement.kind === 'delete' && merging.deletes) {
+    if (isLong && statement.kind === 'delete' && statement.keys.length > 0 && merging.deletes) {
       await this.#sendOrRepeat(this.#groupQueries([batch]), [batch])
     } else if (isLong && isInsert && merging.inserts) {
       await this.#sendInserts(batch, statementRowsOf(statement))
