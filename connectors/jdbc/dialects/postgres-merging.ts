@@ -5,11 +5,9 @@ export interface Merging {
   readonly inserts: boolean
   /** A DELETE takes its rows in the order of its query plan. */
   readonly deletes: boolean
-  /** The keys' types, or null unless rows with different keys can be written in any order. */
-  readonly keyTypes: readonly string[] | null
 }
 
-export const NO_MERGING: Merging = { inserts: false, deletes: false, keyTypes: null }
+export const NO_MERGING: Merging = { inserts: false, deletes: false }
 
 const TRIGGERS = 'SELECT 1 FROM pg_catalog.pg_trigger t WHERE t.tgrelid = c.oid'
 /** Foreign keys and deferrable constraints are triggers too. This one checks a reference. */
@@ -34,23 +32,27 @@ const DEPENDENT_EXPRESSIONS = `SELECT 1 FROM (
   ) e JOIN pg_catalog.pg_depend d ON d.classid = e.tableoid AND d.objid = e.oid
   WHERE d.refobjid <> c.oid AND d.refclassid IN ('pg_proc'::regclass, 'pg_class'::regclass)`
 
-/**
- * Takes the names of the table and of its keys, and returns a `Merging` as JSON, or no row.
- * Triggers, rules and policies see where a statement ends.
- */
+/** Triggers, rules and policies see where a statement ends. */
+const PLAIN_TABLE = `c.oid = to_regclass($1) AND c.relkind = 'r'
+  AND NOT c.relhasrules AND NOT c.relrowsecurity`
+const MERGES_DELETES = `NOT c.relhassubclass
+  AND NOT EXISTS (${TRIGGERS} AND NOT (${READS_OTHER_TABLE}))`
+
+/** Takes the table's name, and returns a `Merging` as JSON, or no row. */
 export const MERGING_SQL: string = `SELECT json_build_object(
-    'inserts', NOT EXISTS (${TRIGGERS} AND NOT ${CHECKS_REFERENCE}),
-    'deletes', u.deletes,
-    'keyTypes', CASE WHEN u.deletes AND cardinality(k.numbers) = cardinality($2::text[])
-      AND NOT EXISTS (${OTHER_CONSTRAINTS}) AND NOT EXISTS (${INEXACT_COLLATIONS})
-      AND NOT EXISTS (${NUMBERED_COLUMNS}) AND NOT EXISTS (${DEPENDENT_EXPRESSIONS})
-    THEN k.types END) AS merging
-  FROM pg_catalog.pg_class c,
-    LATERAL (SELECT NOT c.relhassubclass
-      AND NOT EXISTS (${TRIGGERS} AND NOT (${READS_OTHER_TABLE})) AS deletes) u,
+    'inserts', NOT EXISTS (${TRIGGERS} AND NOT ${CHECKS_REFERENCE}), 'deletes', ${MERGES_DELETES})
+  FROM pg_catalog.pg_class c WHERE ${PLAIN_TABLE}`
+
+/**
+ * Takes the names of the table and of its keys. If rows with different keys can be written in any
+ * order, it returns the keys' types as JSON, and otherwise no row.
+ */
+export const INDEPENDENT_KEYS_SQL: string = `SELECT k.types FROM pg_catalog.pg_class c,
     LATERAL (SELECT array_agg(a.attnum) AS numbers, array_agg(a.attcollation) AS collations,
-        array_agg(y.typname ORDER BY n.position) AS types
+        json_agg(y.typname ORDER BY n.position) AS types
       FROM unnest($2::text[]) WITH ORDINALITY n(name, position)
       JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid AND a.attname = (parse_ident(n.name))[1]
       JOIN pg_catalog.pg_type y ON y.oid = a.atttypid) k
-  WHERE c.oid = to_regclass($1) AND c.relkind = 'r' AND NOT c.relhasrules AND NOT c.relrowsecurity`
+  WHERE ${PLAIN_TABLE} AND ${MERGES_DELETES} AND cardinality(k.numbers) = cardinality($2::text[])
+    AND NOT EXISTS (${OTHER_CONSTRAINTS}) AND NOT EXISTS (${INEXACT_COLLATIONS})
+    AND NOT EXISTS (${NUMBERED_COLUMNS}) AND NOT EXISTS (${DEPENDENT_EXPRESSIONS})`

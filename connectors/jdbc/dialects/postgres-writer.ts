@@ -7,7 +7,7 @@ import type { PostgresTarget } from '../jdbc-url.ts'
 import { isParameterList } from './common-sql.ts'
 import { groupByOccurrence } from './independent-rows.ts'
 import { endOfStatement, maxRowsOf, MIN_MERGED_ROWS, rewrittenBlocksOf } from './merged-rows.ts'
-import { MERGING_SQL, NO_MERGING, type Merging } from './postgres-merging.ts'
+import { INDEPENDENT_KEYS_SQL, MERGING_SQL, NO_MERGING, type Merging } from './postgres-merging.ts'
 import { arrayWriteSql, columnArraysOf, postgresWriteSql } from './postgres-statements.ts'
 
 interface Query {
@@ -45,25 +45,26 @@ export class PostgresWriter {
 
   /** The batches belong to one table. Must be called in a transaction. */
   async write(batches: readonly WriteBatch[]): Promise<void> {
-    const { statement } = batches[0]!
-    const rowCount = batches.reduce((sum, { rows }) => sum + rows.length, 0)
-    const merging = rowCount < MIN_MERGED_ROWS ? NO_MERGING : await this.#mergingOf(statement)
+    const { kind, table, keys } = batches[0]!.statement
+    const isLong = batches.reduce((sum, { rows }) => sum + rows.length, 0) >= MIN_MERGED_ROWS
 
-    // A single INSERT or DELETE may repeat a key.
-    const needsGroups = batches.length > 1 || ['upsert', 'update'].includes(statement.kind)
-    const groups =
-      needsGroups && merging.keyTypes !== null ? groupByOccurrence(batches, merging.keyTypes) : null
-    if (groups !== null) return await this.#sendOrRepeat(this.#groupQueries(groups), batches)
+    // A single INSERT or DELETE may repeat a key, so it gains nothing from another order.
+    if (isLong && (batches.length > 1 || kind === 'upsert' || kind === 'update')) {
+      const names = keys.map(({ name }) => name)
+      const types = await this.#inspect<string[]>(INDEPENDENT_KEYS_SQL, [table, names])
+      const groups = types && groupByOccurrence(batches, types)
+      if (groups !== null) return await this.#sendOrRepeat(this.#groupQueries(groups), batches)
+    }
 
-    for (const batch of batches) await this.#writeInOrder(batch, merging)
+    const merging = isLong ? await this.#inspect<Merging>(MERGING_SQL, [table]) : null
+    for (const batch of batches) await this.#writeInOrder(batch, merging ?? NO_MERGING)
   }
 
   /** The result is not cached, because a trigger can be added while the task runs. */
-  async #mergingOf({ table, keys }: WriteStatement): Promise<Merging> {
-    const query = this.#prepare(MERGING_SQL, () => MERGING_SQL)
-    const values = [table, keys.map(({ name }) => name)]
-    const { rows } = await this.#client.query<{ merging: string }>({ ...query, values })
-    return rows[0] === undefined ? NO_MERGING : (JSON.parse(rows[0].merging) as Merging)
+  async #inspect<T>(sql: string, values: unknown[]): Promise<T | null> {
+    const query = this.#prepare(sql, () => sql)
+    const { rows } = await this.#client.query<[string]>({ ...query, values, rowMode: 'array' })
+    return rows[0] === undefined ? null : (JSON.parse(rows[0][0]) as T)
   }
 
   async #writeInOrder(batch: WriteBatch, merging: Merging): Promise<void> {
@@ -93,9 +94,8 @@ export class PostgresWriter {
 
   /** If a merged statement fails, one statement for each row finds the first error, if any. */
   async #sendOrRepeat(merged: Iterable<Query>, batches: readonly WriteBatch[]): Promise<void> {
-    await this.#client.query('SAVEPOINT merged')
     try {
-      await this.#send(merged)
+      await this.#send(withSavepoint(merged))
     } catch (error) {
       const isTransient = this.#dialect.classify(error) === 'transient'
       if (isTransient && !hasDriverCode(error, QUERY_CANCELED)) throw error
@@ -105,8 +105,8 @@ export class PostgresWriter {
 
       await this.#client.query('ROLLBACK TO merged')
       for (const batch of batches) await this.#send(this.#queries(batch, 1))
+      await this.#client.query('RELEASE merged')
     }
-    await this.#client.query('RELEASE merged')
   }
 
   /** The statements are pipelined, so the server runs one while the driver encodes the next. */
@@ -170,6 +170,12 @@ export class PostgresWriter {
     this.#prepared.set(key, query)
     return query
   }
+}
+
+function* withSavepoint(queries: Iterable<Query>): Generator<Query> {
+  yield { text: 'SAVEPOINT merged' }
+  yield* queries
+  yield { text: 'RELEASE merged' }
 }
 
 function statementRowsOf(statement: WriteStatement): number {
