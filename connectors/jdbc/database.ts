@@ -138,6 +138,7 @@ export class Database {
         : dialect.connect(signal),
       this.#timeoutMs + ('login' in target ? target.login.connectTimeoutMs : CONNECT_MS),
     )
+    const writeAll = session.writeAll?.bind(session)
     return {
       schema: session.schema,
       listTables: () => limit(session.listTables()),
@@ -146,7 +147,7 @@ export class Database {
       execute: (sql) => limit(session.execute(sql)),
       begin: () => limit(session.begin()),
       write: (statement, rows) => limit(session.write(statement, rows)),
-      ...(session.writeAll && { writeAll: (batches) => limit(session.writeAll!(batches)) }),
+      writeAll: writeAll && ((batches) => limit(writeAll(batches))),
       openCursor: async (sql, batchRows) => {
         const cursor = await limit(session.openCursor(sql, batchRows))
         return { columns: cursor.columns, read: () => limit(cursor.read()) }

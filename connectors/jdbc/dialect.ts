@@ -91,6 +91,9 @@ export interface WriteBatch {
   readonly rows: readonly (readonly Parameter[])[]
 }
 
+/** Consecutive batches of one table. */
+export type TableBatches = readonly [WriteBatch, ...WriteBatch[]]
+
 export interface NewColumn {
   readonly type: ValueType
   readonly scale: number
@@ -113,8 +116,8 @@ export interface Session {
   begin(): Promise<void>
   /** Has the effect of one statement per row, in order. Must be called in a transaction. */
   write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void>
-  /** Has the effect of `write` for each batch. The batches belong to one table. */
-  writeAll?(batches: readonly WriteBatch[]): Promise<void>
+  /** Has the effect of `write` for each batch. */
+  writeAll?(batches: TableBatches): Promise<void>
 }
 
 /**

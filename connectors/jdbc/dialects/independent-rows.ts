@@ -52,20 +52,20 @@ export function groupByOccurrence(
     if (groups.has(statement)) continue
     groups.set(statement, [])
     keyNames.add(statement.keys.map(({ name }) => name).join())
-    if (!statement.keys.every((key, index) => isComparable(key, keyTypes[index]!))) return null
+    if (!statement.keys.every((key, index) => isComparable(key, keyTypes[index] ?? ''))) return null
   }
   if (keyNames.size > 1) return null
 
-  const identifiers = keyTypes.map((name) => KEY_TYPES.get(name)!.identify)
+  const identifiers = keyTypes.map((name) => KEY_TYPES.get(name)?.identify)
   for (const { statement, rows } of batches) {
-    const own = groups.get(statement)!
+    const own = groups.get(statement) ?? []
     for (const row of rows) {
       const identity = identityOf(row, identifiers)
       if (identity === null) return null
       const count = counts.get(identity) ?? 0
       counts.set(identity, count + 1)
       while (own.length <= count) own.push([])
-      own[count]!.push(row)
+      own[count]?.push(row)
     }
   }
 
@@ -80,11 +80,11 @@ function isComparable(key: WrittenColumn, typeName: string): boolean {
 
 function identityOf(
   row: readonly Parameter[],
-  identifiers: readonly Identify[],
+  identifiers: readonly (Identify | undefined)[],
 ): string | number | null {
-  let identity = identifiers[0]!(row[0])
+  let identity = identifiers[0]?.(row[0]) ?? null
   for (let index = 1; index < identifiers.length && identity !== null; index++) {
-    const part = identifiers[index]!(row[index])
+    const part = identifiers[index]?.(row[index]) ?? null
     identity = part === null ? null : `${identity}\0${part}`
   }
   return identity

@@ -6,7 +6,7 @@ import type { Parameter, WriteStatement, WrittenColumn } from '../dialect.ts'
 import { endOfStatement } from './merged-rows.ts'
 import { mysqlLiteral, STATEMENT_CHARS, valueSql } from './mysql-statements.ts'
 
-type Rows = readonly (readonly Parameter[])[]
+type Row = readonly Parameter[]
 /** Whether the server treats a value in a list or in a CASE as it treats the value alone. */
 type IsPlain = (value: Parameter, column: WrittenColumn) => boolean
 
@@ -16,7 +16,7 @@ type ShownColumn = readonly string[]
 export interface MergedChange {
   /** Null if each row needs its own statement. */
   readonly sql: string | null
-  readonly rows: Rows
+  readonly rows: readonly Row[]
 }
 
 /** Without this hint, the server may scan a small table, which locks all its rows. */
@@ -73,36 +73,32 @@ export function allowsAnyOrderSql(table: string): string {
 /** Merges rows only if their keys are the primary key, so that each matches one row at most. */
 export function* mergeChanges(
   statement: WriteStatement,
-  rows: Rows,
+  rows: readonly Row[],
   shown: readonly ShownColumn[],
   isOrdered: boolean,
 ): Generator<MergedChange> {
   const columns = [...statement.keys, ...statement.values]
   const checks = checksOf(statement, shown)
-  const isPlain = (row: Rows[number]): boolean =>
-    row.every((value, at) => checks[at]?.(value, columns[at]!) === true)
+  const isPlain = (row: Row | undefined): row is Row =>
+    row !== undefined && columns.every((column, at) => checks[at]?.(row[at] ?? null, column))
 
   for (let start = 0; start < rows.length;) {
-    if (!isPlain(rows[start]!)) {
-      yield { sql: null, rows: [rows[start++]!] }
-      continue
+    let limit = Math.min(start + (isOrdered ? ORDERED_ROWS : UNORDERED_ROWS), rows.length)
+    if (statement.kind === 'update' && isPlain(rows[start])) {
+      limit = endOfStatement(statement, rows, start, limit)
     }
 
-    const limit = Math.min(start + (isOrdered ? ORDERED_ROWS : UNORDERED_ROWS), rows.length)
-    const last = statement.kind === 'update' ? endOfStatement(statement, rows, start, limit) : limit
-    const literals: string[][] = columns.map(() => [])
-    let end = start
-    for (let chars = 0; end < last && chars < STATEMENT_CHARS; end++) {
-      const row = rows[end]!
+    const literals: string[][] = []
+    for (let at = start, chars = 0; at < limit && chars < STATEMENT_CHARS; at++) {
+      const row = rows[at]
       if (!isPlain(row)) break
-      for (let at = 0; at < row.length; at++) {
-        const literal = valueSql(columns[at], row[at]!)
-        literals[at]!.push(literal)
-        chars += literal.length
-      }
+      const own = row.map((value, index) => valueSql(columns[index], value))
+      for (const literal of own) chars += literal.length
+      literals.push(own)
     }
 
-    const sql = end - start > 1 ? changeRowsSql(statement, literals, isOrdered) : null
+    const sql = literals.length > 1 ? changeRowsSql(statement, literals, isOrdered) : null
+    const end = start + Math.max(literals.length, 1)
     yield { sql, rows: rows.slice(start, end) }
     start = end
   }
@@ -133,30 +129,27 @@ function checksOf(
   ]
 }
 
-/** `literals` has the values of each column. */
 function changeRowsSql(
   { kind, table, keys, values }: WriteStatement,
-  literals: readonly (readonly string[])[],
+  rows: readonly (readonly string[])[],
   isOrdered: boolean,
 ): string {
-  const first = literals[0]!
-  const key = keys.length === 1 ? keys[0]!.name : null
-  const matches =
-    key !== null
-      ? first
-      : first.map((_, row) =>
-          keys.map(({ name }, at) => `${name} = ${literals[at]![row]}`).join(' AND '),
-        )
-  const caseOf = (results: readonly (string | number)[]): string =>
-    `CASE ${key ?? ''}${matches.map((match, row) => ` WHEN ${match} THEN ${results[row]}`).join('')} END`
+  const key = keys.length === 1 ? keys[0]?.name : undefined
+  const matches = rows.map((row) =>
+    key === undefined ? keys.map(({ name }, at) => `${name} = ${row[at]}`).join(' AND ') : row[0],
+  )
+  const caseOf = (resultOf: (row: number) => string | number | undefined): string =>
+    `CASE ${key ?? ''}${matches.map((match, row) => ` WHEN ${match} THEN ${resultOf(row)}`).join('')} END`
 
-  const list = matches.join(key === null ? ' OR ' : ',')
-  const where = key === null ? list : `${key} IN (${list})`
-  const order = key === null ? caseOf([...matches.keys()]) : `FIELD(${key},${list})`
-  const changes = values.map(({ name }, at) => `${name} = ${caseOf(literals[keys.length + at]!)}`)
+  const changes = values.map(
+    ({ name }, at) => `${name} = ${caseOf((row) => rows[row]?.[keys.length + at])}`,
+  )
   const action =
     kind === 'delete'
       ? `DELETE ${INDEX_HINT} FROM ${table} AS target`
       : `UPDATE ${INDEX_HINT} ${table} AS target SET ${changes.join()}`
-  return `${action} WHERE ${where}${isOrdered ? ` ORDER BY ${order}` : ''}`
+  const list = matches.join(key === undefined ? ' OR ' : ',')
+  const sql = `${action} WHERE ${key === undefined ? list : `${key} IN (${list})`}`
+  if (!isOrdered) return sql
+  return `${sql} ORDER BY ${key === undefined ? caseOf((row) => row) : `FIELD(${key},${list})`}`
 }

@@ -19,9 +19,9 @@ import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
 import { MIN_MERGED_ROWS } from './merged-rows.ts'
 import {
   allowsAnyOrderSql,
-  ORDERED_ROWS,
   HAS_INDEX_HINT,
   mergeChanges,
+  ORDERED_ROWS,
   type MergedChange,
 } from './mysql-merging.ts'
 import { mysqlLiteral, mysqlWriteSql } from './mysql-statements.ts'

@@ -6,9 +6,9 @@ import type {
   Parameter,
   ResultColumn,
   Session,
+  TableBatches,
   TableDefinition,
   TableId,
-  WriteBatch,
   WriteStatement,
 } from '../dialect.ts'
 import type { PostgresTarget } from '../jdbc-url.ts'
@@ -114,7 +114,7 @@ export class PostgresSession implements Session {
     await this.#writer.write([{ statement, rows }])
   }
 
-  async writeAll(batches: readonly WriteBatch[]): Promise<void> {
+  async writeAll(batches: TableBatches): Promise<void> {
     await this.#writer.write(batches)
   }
 

@@ -39,7 +39,7 @@ export function arrayWriteSql(statement: WriteStatement): string {
     return `UPDATE ${table} AS target SET ${pairs.slice(keys.length).join()} FROM ${source} WHERE ${where}`
   }
   if (keys.length > 1) return `DELETE FROM ${table} AS target USING ${source} WHERE ${where}`
-  return `DELETE FROM ${table} WHERE ${listOf(keys)} = ANY(${keys[0]!.expression ? `ARRAY(${select})` : '$1'})`
+  return `DELETE FROM ${table} WHERE ${listOf(keys)} = ANY(${keys[0]?.expression ? `ARRAY(${select})` : '$1'})`
 }
 
 /** Returns the parameters of `arrayWriteSql`, or null if an array cannot hold one of the values. */

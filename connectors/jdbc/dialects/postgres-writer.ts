@@ -2,7 +2,7 @@
 import type { Client } from 'pg'
 import { Decimal } from '../../../connect/api/index.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
-import type { Dialect, Parameter, WriteBatch, WriteStatement } from '../dialect.ts'
+import type { Dialect, Parameter, TableBatches, WriteBatch, WriteStatement } from '../dialect.ts'
 import type { PostgresTarget } from '../jdbc-url.ts'
 import { isParameterList } from './common-sql.ts'
 import { groupByOccurrence } from './independent-rows.ts'
@@ -43,9 +43,9 @@ export class PostgresWriter {
     this.#maxPrepared = target.prepareThreshold > 0 ? MAX_PREPARED : 0
   }
 
-  /** The batches belong to one table. Must be called in a transaction. */
-  async write(batches: readonly WriteBatch[]): Promise<void> {
-    const { kind, table, keys } = batches[0]!.statement
+  /** Must be called in a transaction. */
+  async write(batches: TableBatches): Promise<void> {
+    const { kind, table, keys } = batches[0].statement
     const isLong = batches.reduce((sum, { rows }) => sum + rows.length, 0) >= MIN_MERGED_ROWS
 
     // A single INSERT or DELETE may repeat a key, so it gains nothing from another order.
@@ -93,14 +93,14 @@ export class PostgresWriter {
   }
 
   /** If a merged statement fails, one statement for each row finds the first error, if any. */
-  async #sendOrRepeat(merged: Iterable<Query>, batches: readonly WriteBatch[]): Promise<void> {
+  async #sendOrRepeat(merged: Iterable<Query>, batches: TableBatches): Promise<void> {
     try {
       await this.#send(withSavepoint(merged))
     } catch (error) {
       const isTransient = this.#dialect.classify(error) === 'transient'
       if (isTransient && !hasDriverCode(error, QUERY_CANCELED)) throw error
       if (hasDriverCode(error, CARDINALITY_VIOLATION)) {
-        this.#upsertedRowByRow.add(batches[0]!.statement.table)
+        this.#upsertedRowByRow.add(batches[0].statement.table)
       }
 
       await this.#client.query('ROLLBACK TO merged')

@@ -219,7 +219,7 @@ export class JdbcSinkTask implements SinkTask {
     const batchSize = this.#values['batch.size']
 
     for (const batches of groupByTable(batchesOf(this.#order(writes), batchSize), batchSize)) {
-      this.#table = `the table ${batches[0]!.statement.table}`
+      this.#table = `the table ${batches[0].statement.table}`
       // In strict mode, an error in one batch must precede a difference in the next.
       if (session.writeAll !== undefined && !isStrict) {
         for (const batch of batches) this.#checkRewrite(batch)

@@ -2,7 +2,7 @@
 import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
 import { javaHash } from '../../../src/base/java-hash.ts'
 import { sameSchema, type SinkRecord } from '../../../connect/api/index.ts'
-import type { Parameter, TableId, WriteBatch } from '../dialect.ts'
+import type { Parameter, TableBatches, TableId, WriteBatch } from '../dialect.ts'
 import type { JdbcTarget } from '../jdbc-url.ts'
 import type { WritePlan } from './write-planner.ts'
 
@@ -30,13 +30,13 @@ export function batchesOf(writes: readonly RowWrite[], batchSize: number): reado
 export function groupByTable(
   batches: readonly WriteBatch[],
   batchSize: number,
-): readonly (readonly WriteBatch[])[] {
-  const groups: WriteBatch[][] = []
+): readonly TableBatches[] {
+  const groups: [WriteBatch, ...WriteBatch[]][] = []
   let rowCount = 0
   for (const batch of batches) {
     const last = groups.at(-1)
     rowCount += batch.rows.length
-    if (last?.[0]?.statement.table === batch.statement.table && rowCount <= batchSize) {
+    if (last?.[0].statement.table === batch.statement.table && rowCount <= batchSize) {
       last.push(batch)
     } else {
       groups.push([batch])
