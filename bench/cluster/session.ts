@@ -13,6 +13,7 @@ import type { BenchBaseline, ReportPlan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, BenchRun } from '../report/report.ts'
 import { withMachineLoad } from '../support/machine-load.ts'
+import { inTurn } from '../support/pairs.ts'
 import { BenchCluster } from './target.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
@@ -166,7 +167,10 @@ export function javaVersion({ java }: ApacheKafka): string {
   return /version "([^"]+)"/.exec(stderr)?.[1] ?? 'unknown'
 }
 
-/** Runs the sides in turn, so that a change in the machine's speed affects them alike. */
+/**
+ * Runs the sides in turn, so that a change in the machine's speed affects them alike. The order is
+ * reversed in every second round, so that none always follows the same side.
+ */
 export async function alternate<Side extends { readonly name: string }>(
   session: BenchSession,
   sides: readonly Side[],
@@ -175,14 +179,15 @@ export async function alternate<Side extends { readonly name: string }>(
   const { runs } = session.options
   const bySide = sides.map((): BenchRun[] => [])
   for (let number = 1; number <= runs; number += 1) {
-    for (const [index, side] of sides.entries()) {
+    const order = inTurn(sides, number - 1)
+    for (const side of order) {
       session.signal.throwIfAborted()
       const { result: run, machineLoad } = await withMachineLoad(
-        () => runOnce(side, number === runs && index === sides.length - 1),
+        () => runOnce(side, number === runs && side === order.at(-1)),
         // An existing cluster may run on this machine.
         { usesOtherProcesses: session.isExternal },
       )
-      bySide[index]!.push({ ...run, machineLoad })
+      bySide[sides.indexOf(side)]!.push({ ...run, machineLoad })
       session.progress(`  ${side.name}, run ${number} of ${runs}: ${describeFigures(run.figures)}`)
     }
   }
