@@ -51,7 +51,7 @@ export const PUBLISHED_BENCHMARKS: readonly PublishedBenchmark[] = [
       'One task on each worker generates or counts records, so no external system takes part.',
   },
   {
-    args: ['connectors', '--only', 'JDBC'],
+    args: ['connectors', '--only', 'postgres-upsert,postgres-delete,mysql-upsert,mysql-delete'],
     method: 'The peer is a bare loop that passes ready rows to the same driver in batches.',
   },
   {
