@@ -1,5 +1,6 @@
 // Compiles the benchmark's connectors for each worker.
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { cp } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { build } from 'rolldown'
 import type { ApacheKafka } from '../../fixture/launch/index.ts'
@@ -47,7 +48,7 @@ export async function compileJavaPlugins(kafka: ApacheKafka, directory: string):
   await new LaunchedProcess([...javac, '-cp', classPath, '-d', classes, source]).succeeded()
 
   const plugins = join(directory, 'plugins')
-  cpSync(await serverJars('apicurio'), join(plugins, 'bench'), { recursive: true })
+  await cp(await serverJars('apicurio'), join(plugins, 'bench'), { recursive: true })
   const jar = [kafka.java, '--module', 'jdk.jartool/sun.tools.jar.Main', '--create'] as const
   const file = join(plugins, 'bench/connectors.jar')
   await new LaunchedProcess([...jar, '--file', file, '-C', classes, '.']).succeeded()
