@@ -19,6 +19,7 @@ import { openTopic } from './cluster/bench-topic.ts'
 import { createTlsConfigs, PROMPT_DELETION } from './cluster/session.ts'
 import { BenchCluster } from './cluster/target.ts'
 import { batchValues } from './load/payload.ts'
+import { compareSides } from './support/compared-figure.ts'
 import { contenders } from './support/contenders.ts'
 import { jsonOption, printMeasurements } from './support/measurement.ts'
 import { countOption } from './support/options.ts'
@@ -44,17 +45,15 @@ const results = createInterface(clients.child.stdout)[Symbol.asyncIterator]()
 const targets = await startClusters()
 
 const { runs, isPlateau } = await runPairs('Java clients', targets, options, runOnce)
-const [values, theirs] = runs.map((own) => own.map(({ rate }) => (rate * RECORD_BYTES) / 1e6))
-const measurement = {
+const rates = runs.map((own) => own.map(({ rate }) => (rate * RECORD_BYTES) / 1e6))
+const figure = {
   id: 'clients.production.rate',
   name: 'production load with Java clients',
   unit: 'MB/s',
   better: 'higher',
-  values: values!,
-  peer: { name: targets[1]!.name, values: theirs! },
   isPlateau,
 } as const
-printMeasurements([measurement], options.json)
+printMeasurements([compareSides(figure, targets, rates)], options.json)
 
 function launchClients({ java, jars }: ApacheKafka): LaunchedProcess {
   const file = join(directory, 'values')

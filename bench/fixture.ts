@@ -9,6 +9,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Command } from 'commander'
 import { removeTree } from '../src/real/remove-files.ts'
+import { compareSides } from './support/compared-figure.ts'
 import { buildPackage } from './support/contenders.ts'
 import type { NamedFigures } from './support/figures.ts'
 import type { Cost } from './support/fixture-once.ts'
@@ -23,6 +24,7 @@ const MEMORY_TASKS = new Set(['bare', 'idle', 'inTurn'])
 /** The number of processes for memory, and for each figure that a process samples repeatedly. */
 const ROUNDS = 4
 const CONCURRENT_CLUSTERS = 20
+const SIDES = [{ name: 'Kafkette' }, { name: 'baseline' }]
 
 interface Options {
   readonly startup?: true
@@ -130,8 +132,7 @@ function toMeasurement(
   id: string,
   name: string,
   unit: string,
-  [values = [], theirs]: readonly (readonly number[])[],
+  valuesBySide: readonly (readonly number[])[],
 ): Measurement {
-  const peer = theirs === undefined ? undefined : { name: 'baseline', values: theirs }
-  return { id: `fixture.${id}`, name, unit, better: 'lower', values, peer }
+  return compareSides({ id: `fixture.${id}`, name, unit, better: 'lower' }, SIDES, valuesBySide)
 }

@@ -18,6 +18,7 @@ import { HOST, writeProperties } from '../fixture/launch/process/properties.ts'
 import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
 import { findFreePort } from '../src/real/free-port.ts'
 import { buildConfluentClient } from '../fixture/launch/confluent-client.ts'
+import { compareSides } from './support/compared-figure.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { rounded } from './support/figures.ts'
 import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
@@ -119,14 +120,12 @@ async function measure(client: string, ours: Side, theirs: Side): Promise<Measur
     }
   }
 
-  return {
-    id: `suite.${client}.time`,
-    name: `a suite of ${TESTS} tests with ${client}`,
-    unit: 's',
-    better: 'lower',
-    values: times.get(ours)!,
-    peer: { name: theirs.name, values: times.get(theirs)! },
-  }
+  const figure = { id: `suite.${client}.time`, name: `a suite of ${TESTS} tests with ${client}` }
+  return compareSides(
+    { ...figure, unit: 's', better: 'lower' },
+    [ours, theirs],
+    [...times.values()],
+  )
 }
 
 /** Throws unless every test passes. */

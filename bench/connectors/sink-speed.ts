@@ -1,5 +1,6 @@
 import type { ConnectWorker } from '../../fixture/launch/index.ts'
 import type { Properties } from '../../fixture/launch/process/properties.ts'
+import { compareSides } from '../support/compared-figure.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
 import type { Measurement } from '../support/measurement.ts'
@@ -41,17 +42,13 @@ export async function compareSink(
     ({ run }): Promise<Pick<RunFigures, 'rate'> & Partial<RunFigures>> => run(),
   )
 
-  const [ours = [], bare = []] = runs
+  const [ours = []] = runs
   return [
-    {
-      id: `${id}.rate`,
-      name: label,
-      unit: 'rows/s',
-      better: 'higher',
-      values: ours.map(({ rate }) => rate),
-      peer: { name: 'bare loop', values: bare.map(({ rate }) => rate) },
-      isPlateau,
-    },
+    compareSides(
+      { id: `${id}.rate`, name: label, unit: 'rows/s', better: 'higher', isPlateau },
+      sides,
+      runs.map((own) => own.map(({ rate }) => rate)),
+    ),
     {
       id: `${id}.cpu`,
       name: `${label}, worker CPU`,
