@@ -189,8 +189,7 @@ class BatchSender {
   #serialize(record: SinkRecord): Buffer | null {
     const { value } = record
     if (value === null) return null
-    if (this.#isJson)
-      return Buffer.from(this.#writer.value(formattingSchema(record, 'value'), value))
+    if (this.#isJson) return this.#writer.bytes(formattingSchema(record, 'value'), value)
     return Buffer.isBuffer(value) ? value : Buffer.from(valueText(record, this.#context))
   }
 

@@ -28,6 +28,7 @@ import { SchemalessReader } from './schemaless-reader.ts'
 const BLANK = /^[ \t\r\n]*$/
 /** Only the exact parse shows that a version or a date's default is `1.0` instead of `1`. */
 const FLOAT_MEMBER = /"(?:version|default)"\s*:\s*(?:[[{]|-?\d+[.eE])/
+const SCHEMALESS_ENVELOPE = new TextEncoder().encode('{"schema":null,"payload":')
 const SCHEMAS = { group: 'Schemas', width: 'medium' } as const
 const SERIALIZATION = { group: 'Serialization', width: 'medium' } as const
 
@@ -137,16 +138,9 @@ class JsonConverter extends DataConverter {
     hint: Schema | null = null,
   ): Buffer | null {
     if (schema === null && value === null) return null
-    const payload = this.#writer.value(schema ?? hint, value)
-    if (!this.#hasSchemas) return Buffer.from(payload)
-    if (schema === null) return Buffer.from(`{"schema":null,"payload":${payload}}`)
-
-    const envelope = this.#envelopeOf(schema)
-    const rest = `${payload}}`
-    const bytes = Buffer.allocUnsafe(envelope.length + Buffer.byteLength(rest))
-    bytes.set(envelope)
-    bytes.write(rest, envelope.length)
-    return bytes
+    if (!this.#hasSchemas) return this.#writer.bytes(schema ?? hint, value)
+    const envelope = schema === null ? SCHEMALESS_ENVELOPE : this.#envelopeOf(schema)
+    return this.#writer.bytes(schema ?? hint, value, envelope)
   }
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {

@@ -10,6 +10,7 @@ import { DataError } from '../api/errors.ts'
 import { itemSchemaOf, keySchemaOf } from '../api/data/untyped-schema.ts'
 import { rejectDifference, SILENT_CONTEXT } from '../api/differences.ts'
 import type { PluginContext } from '../api/plugin-types.ts'
+import { encodeFragment, JsonOutput, quoted, type Fragment } from './json-output.ts'
 
 export interface JsonWriterOptions {
   /** `decimal.format=NUMERIC`: decimals are numbers, not base64. */
@@ -20,22 +21,19 @@ export interface JsonWriterOptions {
   readonly context?: PluginContext
 }
 
-/** A struct's field. Many fields repeat their value from one record to the next. */
 interface Member {
   /** The separator and the quoted name. */
-  readonly prefix: string
+  readonly prefix: Fragment
   readonly schema: Schema
-  lastValue: Value | undefined
-  lastText: string
 }
 
-interface Layout {
-  readonly members: readonly Member[]
-  /** The text of a struct that has the last value of every member, once it was needed. */
-  repeatedText: string | null
-}
+const membersOf = cacheByIdentity(({ fields }: Schema): readonly Member[] =>
+  fields.map(({ name, schema }, index) => ({
+    prefix: encodeFragment(`${index === 0 ? '' : ','}${quoted(name)}:`),
+    schema,
+  })),
+)
 
-const MAX_REPEATED_LENGTH = 256
 const STRUCT_DEFAULT =
   'The default of a struct is left out of the schema here, but Apache Kafka fails with "Mismatching schema"'
 
@@ -55,33 +53,30 @@ export const JSON_TYPES: Readonly<Record<SchemaType, string>> = {
   STRUCT: 'struct',
 }
 
-/** Strings that need no escaping. */
-const PLAIN = /^[ !#-[\]-~]*$/
-/** Surrogates and control characters, which Jackson and JSON.stringify escape differently. */
-const ESCAPED = /\\\\|[\ud800-\udfff]|\\u[0-9a-f]{4}/g
-
 /** Writes data and schemas byte for byte like Kafka's JsonConverter. Throws `DataError`. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
-  readonly #layoutOf = cacheByIdentity(createLayout)
+  readonly #output = new JsonOutput()
 
   constructor(options: JsonWriterOptions) {
     this.#options = options
   }
 
   value(schema: Schema | null, value: Value): string {
-    if (value === null) return this.#null(schema)
-    if (schema === null) return this.#schemaless(value)
-    const logical = logicalTypeOf(schema)
-    if (logical === null) return this.#baseValue(schema, value)
-    if (!logical.isInstance(schema, value)) {
-      const expected = schema.name === DECIMAL_NAME ? 'BigDecimal' : 'Date'
-      throw new DataError(
-        `Invalid type for ${simpleName(schema)}, expected ${expected} but was ${javaClassText(value, null)}`,
-      )
-    }
-    if (value instanceof Decimal && this.#options.hasNumericDecimals) return decimalText(value)
-    return this.#baseValue(schema, logical.toBase(schema, value))
+    const present = value ?? this.#replaceNull(schema)
+    return isContainer(schema, present)
+      ? this.bytes(schema, present).toString()
+      : this.#scalarText(schema, present)
+  }
+
+  /** With `opening`, such as `{"payload":`, the value becomes the last member of that object. */
+  bytes(schema: Schema | null, value: Value, opening?: Uint8Array): Buffer {
+    const output = this.#output
+    output.begin()
+    if (opening !== undefined) output.writeBytes(opening)
+    this.#write(schema, value)
+    if (opening !== undefined) output.writeCharacter('}')
+    return output.finish()
   }
 
   /** Writes a schema with its members in Kafka's order. `field` is its name within a struct. */
@@ -115,80 +110,66 @@ export class JsonWriter {
     return `{${members.join(',')}}`
   }
 
-  #null(schema: Schema | null): string {
-    if (schema === null) return 'null'
-    if (schema.defaultValue !== null && this.#options.replacesNull) {
-      return this.value(schema, schema.defaultValue)
-    }
-    if (schema.isOptional) return 'null'
+  #replaceNull(schema: Schema | null): Value {
+    if (schema === null) return null
+    if (schema.defaultValue !== null && this.#options.replacesNull) return schema.defaultValue
+    if (schema.isOptional) return null
     throw new DataError(
       'Conversion error: null value for field that is required and has no default value',
     )
   }
 
-  #baseValue(schema: Schema, value: Value): string {
-    const { type } = schema
-    switch (type) {
-      case 'INT8':
-      case 'INT16':
-      case 'INT32':
-      case 'INT64':
-        if (typeof value === 'bigint') return String(value)
-        if (typeof value === 'number' && Number.isInteger(value)) return String(value)
-        break
-      case 'FLOAT32':
-      case 'FLOAT64':
-        if (typeof value === 'number') return numberText(value, type === 'FLOAT32')
-        break
-      case 'BOOLEAN':
-        if (typeof value === 'boolean') return String(value)
-        break
-      case 'STRING':
-        if (typeof value === 'string') return quoted(value)
-        break
-      case 'BYTES':
-        if (Buffer.isBuffer(value)) return `"${value.toString('base64')}"`
-        break
-      case 'ARRAY':
-        if (isList(value)) return this.#list(itemSchemaOf(schema), value)
-        break
-      case 'MAP':
-        if (isMap(value)) return this.#map(schema, value)
-        break
-      case 'STRUCT':
-        if (value instanceof Struct) return this.#struct(schema, value)
-        break
-    }
-    throw new DataError(`Invalid type for ${type}: ${javaClassText(value, null)}`)
+  #write(schema: Schema | null, given: Value): void {
+    const value = given ?? this.#replaceNull(schema)
+    if (this.#tryWritePlain(schema, value)) return
+    if (!isContainer(schema, value)) this.#output.writeAscii(this.#scalarText(schema, value))
+    else if (isList(value)) this.#writeList(itemSchemaOf(schema), value)
+    else if (value instanceof Struct) this.#writeStruct(schema, value)
+    else this.#writeMap(schema, value)
   }
 
-  /** As in Kafka, dates and decimals cannot be written without a schema. */
-  #schemaless(value: NonNullable<Value>): string {
-    if (typeof value === 'string') return quoted(value)
-    if (typeof value === 'number' && !Number.isSafeInteger(value)) return numberText(value, false)
-    if (typeof value !== 'object') return String(value)
-    if (Buffer.isBuffer(value)) return `"${value.toString('base64')}"`
-    if (value instanceof Struct) throw new DataError('Mismatching schema.')
-    if (value instanceof Instant || value instanceof Decimal) {
+  /** Writes every valid string, and the common numbers, without building their text. */
+  #tryWritePlain(schema: Schema | null, value: Value): boolean {
+    if (typeof value !== 'string' && typeof value !== 'number') return false
+    if (schema !== null && logicalTypeOf(schema) !== null) return false
+
+    const output = this.#output
+    const type = schema?.type
+    if (typeof value === 'string') {
+      if (type !== undefined && type !== 'STRING') return false
+      output.writeString(value)
+    } else if (Number.isSafeInteger(value) && (type === undefined || isIntegerType(type))) {
+      output.writeInteger(value)
+    } else return (type === undefined || type === 'FLOAT64') && output.tryWriteDouble(value)
+    return true
+  }
+
+  #scalarText(schema: Schema | null, value: Value): string {
+    if (value === null) return 'null'
+    if (schema === null) return schemalessText(value)
+    const logical = logicalTypeOf(schema)
+    if (logical === null) return baseText(schema, value)
+    if (!logical.isInstance(schema, value)) {
+      const expected = schema.name === DECIMAL_NAME ? 'BigDecimal' : 'Date'
       throw new DataError(
-        `Java class ${javaClassText(value, null)} does not have corresponding schema type.`,
+        `Invalid type for ${simpleName(schema)}, expected ${expected} but was ${javaClassText(value, null)}`,
       )
     }
-    if (isMap(value)) return this.#map(null, value)
-    return isList(value) ? this.#list(null, value) : 'null'
+    if (value instanceof Decimal && this.#options.hasNumericDecimals) return decimalText(value)
+    return baseText(schema, logical.toBase(schema, value))
   }
 
-  #list(schema: Schema | null, items: readonly Value[]): string {
-    let text = '['
+  #writeList(schema: Schema | null, items: readonly Value[]): void {
+    this.#output.writeCharacter('[')
     for (let at = 0; at < items.length; at += 1) {
-      if (at > 0) text += ','
-      text += this.value(schema ?? getFloatHint(items, at), items[at] as Value)
+      if (at > 0) this.#output.writeCharacter(',')
+      this.#write(schema ?? getFloatHint(items, at), items[at] as Value)
     }
-    return `${text}]`
+    this.#output.writeCharacter(']')
   }
 
   /** Writes an object if all keys are strings, otherwise an array of pairs. */
-  #map(schema: Schema | null, map: ReadonlyMap<Value, Value>): string {
+  #writeMap(schema: Schema | null, map: ReadonlyMap<Value, Value>): void {
     const keySchema = keySchemaOf(schema)
     const valueSchema = itemSchemaOf(schema)
     if (schema !== null && keySchema === null) {
@@ -200,48 +181,44 @@ export class JsonWriter {
         : keySchema.type === 'STRING'
     if (isObject && map.has(null)) {
       // A null key becomes the default or "null", which may be another entry's key.
-      const name = String(JSON.parse(this.#null(keySchema)))
-      return this.#map(schema, new Map([...map].map(([key, item]) => [key ?? name, item])))
+      const name = String(JSON.parse(this.#scalarText(keySchema, this.#replaceNull(keySchema))))
+      return this.#writeMap(schema, new Map([...map].map(([key, item]) => [key ?? name, item])))
     }
-    const entries = [...map].map(([key, item]) => {
-      const text = this.value(valueSchema ?? getFloatHint(map, key), item)
-      return isObject
-        ? `${quoted(javaText(key))}:${text}`
-        : `[${this.value(keySchema, key)},${text}]`
-    })
-    return isObject ? `{${entries.join(',')}}` : `[${entries.join(',')}]`
+
+    const output = this.#output
+    let isFirst = true
+    output.writeCharacter(isObject ? '{' : '[')
+    for (const [key, item] of map) {
+      if (!isFirst) output.writeCharacter(',')
+      isFirst = false
+      if (isObject) output.writeString(javaText(key))
+      else {
+        output.writeCharacter('[')
+        this.#write(keySchema, key)
+      }
+      output.writeCharacter(isObject ? ':' : ',')
+      this.#write(valueSchema ?? getFloatHint(map, key), item)
+      if (!isObject) output.writeCharacter(']')
+    }
+    output.writeCharacter(isObject ? '}' : ']')
   }
 
-  #struct(schema: Schema, struct: Struct): string {
+  #writeStruct(schema: Schema | null, struct: Struct): void {
     // The schema of a default lacks that default, so the two schemas are never equal.
-    const isDefault = struct === schema.defaultValue
-    if (isDefault) {
-      this.#reject(STRUCT_DEFAULT)
-    } else if (!sameSchema(struct.schema, schema)) throw new DataError('Mismatching schema.')
-    const values = fieldValuesOf(struct)
-    const layout = this.#layoutOf(schema)
-    const { members } = layout
-    if (repeatsAll(members, values)) {
-      // Unlike concatenation, `join` gives a flat string, which is copied in one step.
-      return (layout.repeatedText ??= `{${members.map(({ lastText }) => lastText).join('')}}`)
+    const isDefault = struct === schema?.defaultValue
+    if (schema === null || !(isDefault || sameSchema(struct.schema, schema))) {
+      throw new DataError('Mismatching schema.')
     }
+    if (isDefault) this.#reject(STRUCT_DEFAULT)
 
-    let text = '{'
+    const values = fieldValuesOf(struct)
     let index = 0
-    for (const member of members) {
-      const value = values[index++] ?? null
-      if (Object.is(value, member.lastValue)) text += member.lastText
-      else {
-        const written = member.prefix + this.value(member.schema, value)
-        text += written
-        if (isRepeatable(value)) {
-          member.lastValue = value
-          member.lastText = written
-          layout.repeatedText = null
-        }
-      }
+    this.#output.writeCharacter('{')
+    for (const member of membersOf(schema)) {
+      this.#output.writeFragment(member.prefix)
+      this.#write(member.schema, values[index++] ?? null)
     }
-    return `${text}}`
+    this.#output.writeCharacter('}')
   }
 
   #reject(difference: string): void {
@@ -249,27 +226,46 @@ export class JsonWriter {
   }
 }
 
-export function quoted(text: string): string {
-  if (PLAIN.test(text)) return `"${text}"`
-  return JSON.stringify(text).replace(ESCAPED, (match) => {
-    if (match === '\\\\') return match
-    const code = match.length === 1 ? match.charCodeAt(0) : parseInt(match.slice(2), 16)
-    return `\\u${code.toString(16).toUpperCase().padStart(4, '0')}`
-  })
+/** False if the schema expects something else, which `#scalarText` then reports. */
+function isContainer(
+  schema: Schema | null,
+  value: Value,
+): value is Struct | readonly Value[] | ReadonlyMap<Value, Value> {
+  if (schema === null) return isList(value) || isMap(value) || value instanceof Struct
+  const { type } = schema
+  const isExpected =
+    (type === 'STRUCT' && value instanceof Struct) ||
+    (type === 'ARRAY' && isList(value)) ||
+    (type === 'MAP' && isMap(value))
+  return isExpected && logicalTypeOf(schema) === null
 }
 
-/** `Object.is` distinguishes 0 from -0, which is written differently. */
-function repeatsAll(members: readonly Member[], values: readonly (Value | undefined)[]): boolean {
-  let index = 0
-  for (const { lastValue } of members)
-    if (!Object.is(values[index++] ?? null, lastValue)) return false
-  return true
+function isIntegerType(type: SchemaType): boolean {
+  return type === 'INT32' || type === 'INT64' || type === 'INT16' || type === 'INT8'
 }
 
-/** Objects can change. */
-function isRepeatable(value: Value): boolean {
-  if (typeof value === 'string') return value.length <= MAX_REPEATED_LENGTH
-  return value === null || typeof value !== 'object'
+function baseText({ type }: Schema, value: Value): string {
+  if (typeof value === 'string' && type === 'STRING') return quoted(value)
+  if (typeof value === 'boolean' && type === 'BOOLEAN') return String(value)
+  if (typeof value === 'number' && (type === 'FLOAT32' || type === 'FLOAT64')) {
+    return numberText(value, type === 'FLOAT32')
+  }
+  const isInteger = typeof value === 'bigint' || Number.isInteger(value)
+  if (isInteger && isIntegerType(type)) return (value as number | bigint).toString()
+  if (type === 'BYTES' && Buffer.isBuffer(value)) return `"${value.toString('base64')}"`
+  throw new DataError(`Invalid type for ${type}: ${javaClassText(value, null)}`)
+}
+
+/** As in Kafka, dates and decimals cannot be written without a schema. */
+function schemalessText(value: NonNullable<Value>): string {
+  if (typeof value === 'string') return quoted(value)
+  if (typeof value === 'number' && !Number.isSafeInteger(value)) return numberText(value, false)
+  if (typeof value !== 'object') return String(value)
+  if (Buffer.isBuffer(value)) return `"${value.toString('base64')}"`
+  if (!(value instanceof Instant || value instanceof Decimal)) return 'null'
+  throw new DataError(
+    `Java class ${javaClassText(value, null)} does not have corresponding schema type.`,
+  )
 }
 
 function numberText(value: number, isSingle: boolean): string {
@@ -280,14 +276,4 @@ function numberText(value: number, isSingle: boolean): string {
 function simpleName(schema: Schema): string {
   const text = schema.name ?? schemaText(schema)
   return text.slice(text.lastIndexOf('.') + 1)
-}
-
-function createLayout({ fields }: Schema): Layout {
-  const members = fields.map((field, index) => ({
-    prefix: `${index === 0 ? '' : ','}${quoted(field.name)}:`,
-    schema: field.schema,
-    lastValue: undefined,
-    lastText: '',
-  }))
-  return { members, repeatedText: null }
 }

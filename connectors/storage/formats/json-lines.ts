@@ -11,11 +11,10 @@ import {
   type Schema,
   type Value,
 } from '../../../connect/api/index.ts'
-import { JsonWriter } from '../../../connect/converters/index.ts'
+import { JsonOutput, JsonWriter } from '../../../connect/converters/index.ts'
 import { UnreportedError } from '../unreported-error.ts'
 import { createDelimitedFormat, type DelimitedFormat } from './delimited-file.ts'
 import type { FormatOptions } from './format-settings.ts'
-import { JsonOutput } from './json-output.ts'
 
 export function createJsonFormat({ decimalFormat, gzipLevel }: FormatOptions): DelimitedFormat {
   const hasNumericDecimals = decimalFormat === 'NUMERIC'
@@ -38,6 +37,7 @@ class LineEncoder {
   }
 
   encode(schema: Schema | null, value: Value): Buffer | string {
+    if (value instanceof Struct) return this.#writer.bytes(schema ?? value.schema, value)
     if (!isMap(value) && !isList(value)) return this.#textOf(schema, value)
 
     this.#output.begin()

@@ -3,22 +3,40 @@ import { expect, test } from 'vitest'
 import { optionalSchema, structSchema } from '../../../../connect/api/data/schema.ts'
 import { Struct } from '../../../../connect/api/data/struct.ts'
 import { JsonWriter } from '../../../../connect/converters/json-writer.ts'
+import { javaDouble } from '../../../../src/base/java-double.ts'
 
-test('the text of a struct does not depend on the structs before it', async () => {
-  const options = { hasNumericDecimals: false, replacesNull: true }
-  const schema = structSchema({ a: optionalSchema('FLOAT64'), b: optionalSchema('STRING') })
-  const writer = new JsonWriter(options)
-  const struct = new Struct(schema)
+const writer = new JsonWriter({ hasNumericDecimals: false, replacesNull: true })
+
+test('a result is not changed by later ones, or by a value that failed halfway', async () => {
+  const name = fc.stringMatching(/^[a-zé€"]{1,9}$/)
+  const length = fc.constantFrom(0, 1, 255, 256, 257, 70_000)
 
   await fc.assert(
-    fc.property(
-      fc.constantFrom(0, -0, null),
-      fc.constantFrom('x', 'y'.repeat(300), null),
-      (a, b) => {
-        struct.put('a', a).put('b', b)
-        expect(writer.value(schema, struct)).toBe(new JsonWriter(options).value(schema, struct))
-      },
-    ),
-    { numRuns: 500 },
+    fc.property(fc.array(fc.tuple(name, length), { maxLength: 8 }), (cases) => {
+      const objects = cases.map(([name, length]) => ({ [name]: 'x'.repeat(length) }))
+      const results = objects.map((object) => {
+        const schema = structSchema({ [Object.keys(object)[0]!]: optionalSchema('STRING') })
+        const struct = new Struct(schema, object)
+        expect(() => writer.bytes(null, ['written', struct])).toThrow('Mismatching schema')
+        return writer.bytes(schema, struct)
+      })
+
+      expect(results.map(String)).toEqual(objects.map((object) => JSON.stringify(object)))
+    }),
+  )
+})
+
+test("a number has Java's text, whether or not its digits are written directly", async () => {
+  const decimals = fc
+    .tuple(fc.integer(), fc.nat(9))
+    .map(([unscaled, scale]) => unscaled / 10 ** scale)
+  const anyDouble = fc.double({ noNaN: true, noDefaultInfinity: true })
+
+  await fc.assert(
+    fc.property(fc.oneof(decimals, anyDouble), fc.maxSafeInteger(), (double, integer) => {
+      expect(String(writer.bytes(optionalSchema('FLOAT64'), double))).toBe(javaDouble(double))
+      expect(String(writer.bytes(optionalSchema('INT64'), integer))).toBe(String(integer))
+    }),
+    { numRuns: 2000 },
   )
 })

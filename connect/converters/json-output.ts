@@ -1,6 +1,6 @@
-import { quoted } from '../../../connect/converters/index.ts'
-
+/** The slabs double up to this size, so that an idle converter holds little memory. */
 const SLAB_BYTES = 64 * 1024
+const WORD_BYTES = 4
 const QUOTE = 0x22
 const ZERO = 0x30
 const BACKSLASH = 0x5c
@@ -14,10 +14,32 @@ const MIN_PLAIN = 1e-3
 const MAX_PLAIN = 1e7
 const FRACTION_DIGITS = 6
 const FRACTION_SIZE = 10 ** FRACTION_DIGITS
+/** Strings that need no escaping. */
+const PLAIN = /^[ !#-[\]-~]*$/
+/** Surrogates and control characters, which Jackson and JSON.stringify escape differently. */
+const ESCAPED = /\\\\|[\ud800-\udfff]|\\u[0-9a-f]{4}/g
+
+/** A short text that is written often, such as a field's name. Words are copied faster than bytes. */
+export interface Fragment {
+  readonly words: readonly number[]
+  /** In bytes, without the padding of the last word. */
+  readonly length: number
+}
+
+export function encodeFragment(json: string): Fragment {
+  const length = Buffer.byteLength(json)
+  const padded = Buffer.alloc(WORD_BYTES * Math.ceil(length / WORD_BYTES))
+  padded.write(json)
+  const words = Array.from({ length: padded.length / WORD_BYTES }, (_, index) =>
+    padded.readInt32LE(WORD_BYTES * index),
+  )
+  return { words, length }
+}
 
 /** Writes JSON tokens as bytes. That is faster than joining strings and encoding the result. */
 export class JsonOutput {
   #slab = Buffer.alloc(0)
+  #view = new DataView(new ArrayBuffer(0))
   #start = 0
   #end = 0
 
@@ -47,6 +69,22 @@ export class JsonOutput {
   writeJson(json: string): void {
     const bytes = this.#reserve(Buffer.byteLength(json)).write(json, this.#end)
     this.#end += bytes
+  }
+
+  /** `json` must be UTF-8. */
+  writeBytes(json: Uint8Array): void {
+    this.#reserve(json.length).set(json, this.#end)
+    this.#end += json.length
+  }
+
+  writeFragment({ words, length }: Fragment): void {
+    this.#reserve(WORD_BYTES * words.length)
+    const view = this.#view
+    const at = this.#end
+    for (let index = 0; index < words.length; index += 1) {
+      view.setInt32(at + WORD_BYTES * index, words[index] ?? 0, true)
+    }
+    this.#end = at + length
   }
 
   writeString(text: string): void {
@@ -116,9 +154,20 @@ export class JsonOutput {
   }
 
   #moveToNewSlab(freeBytes: number): void {
-    const slab = Buffer.allocUnsafeSlow(SLAB_BYTES + 2 * (this.#end - this.#start) + freeBytes)
+    const spareBytes = Math.min(SLAB_BYTES, 2 * this.#slab.length)
+    const slab = Buffer.allocUnsafeSlow(spareBytes + 2 * (this.#end - this.#start) + freeBytes)
     this.#end = this.#slab.copy(slab, 0, this.#start, this.#end)
     this.#start = 0
     this.#slab = slab
+    this.#view = new DataView(slab.buffer, slab.byteOffset)
   }
+}
+
+export function quoted(text: string): string {
+  if (PLAIN.test(text)) return `"${text}"`
+  return JSON.stringify(text).replace(ESCAPED, (match) => {
+    if (match === '\\\\') return match
+    const code = match.length === 1 ? match.charCodeAt(0) : parseInt(match.slice(2), 16)
+    return `\\u${code.toString(16).toUpperCase().padStart(4, '0')}`
+  })
 }
