@@ -39,6 +39,7 @@ import { startRegistryStub } from './connect/registry-stub.ts'
 import { compareStarts } from './connect/starts.ts'
 import { compareThroughput, type Contender, type Run } from './connect/throughput.ts'
 import { WORKLOADS, type Workload } from './connect/workloads.ts'
+import { compareSides } from './support/compared-figure.ts'
 import { contenders } from './support/contenders.ts'
 import { createServer } from './support/measured-server.ts'
 import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
@@ -86,7 +87,7 @@ async function measureWorkloads(): Promise<Measurement[]> {
     runs.map((_, pair) => Math.max(...results.map((result) => result.runs[side]![pair]!.peakMib))),
   )
   const memory = { id: 'connect.memory', name: 'peak memory of a worker', unit: 'MiB' }
-  return [...speeds, { ...memory, better: 'lower', ...bySide(peaks, (mib) => mib) }]
+  return [...speeds, compareSides({ ...memory, better: 'lower' }, distributions, peaks)]
 }
 
 async function compilePlugins(): Promise<readonly Contender[]> {
@@ -101,41 +102,25 @@ async function compilePlugins(): Promise<readonly Contender[]> {
 
 function speedsOf(workload: Workload, { runs, isPlateau }: PairedRuns<Run>): Measurement[] {
   const suffix = workload.javaConverter === undefined ? '' : ` with ${workload.javaConverter}`
-  return (['source', 'sink'] as const).flatMap((kind): Measurement[] => {
+  const sides = distributions.map(({ name }) => ({ name: `${name}${suffix}` }))
+  return (['source', 'sink'] as const).flatMap((kind) => {
     const id = `connect.${kind}.${workload.id}`
     const name = `Connect ${kind}, ${workload.name}`
-    const rates = bySide(runs, (run) => run[kind].rate, suffix)
-    const cpu = bySide(runs, (run) => run[kind].cpuMicros, suffix)
+    const rate = { id: `${id}.rate`, name, unit: 'records/s', isPlateau }
+    const cpu = { id: `${id}.cpu`, name: `${name}, CPU per record`, unit: 'µs' }
     return [
-      { id: `${id}.rate`, name, unit: 'records/s', better: 'higher', ...rates, isPlateau },
-      { id: `${id}.cpu`, name: `${name}, CPU per record`, unit: 'µs', better: 'lower', ...cpu },
+      compareSides({ ...rate, better: 'higher' }, sides, runs, (run) => run[kind].rate),
+      compareSides({ ...cpu, better: 'lower' }, sides, runs, (run) => run[kind].cpuMicros),
     ]
   })
 }
 
 async function measureStarts(): Promise<Measurement[]> {
   const starts = await compareStarts(distributions, bootstrapServers, directory, options.pairs)
-  const times = bySide(starts, ({ readyMs }) => readyMs)
-  const sizes = bySide(starts, ({ idleMib }) => idleMib)
+  const time = { id: 'connect.start', name: 'start of a worker', unit: 'ms' }
+  const size = { id: 'connect.memory.idle', name: 'memory of an idle worker', unit: 'MiB' }
   return [
-    { id: 'connect.start', name: 'start of a worker', unit: 'ms', better: 'lower', ...times },
-    {
-      id: 'connect.memory.idle',
-      name: 'memory of an idle worker',
-      unit: 'MiB',
-      better: 'lower',
-      ...sizes,
-    },
+    compareSides({ ...time, better: 'lower' }, distributions, starts, ({ readyMs }) => readyMs),
+    compareSides({ ...size, better: 'lower' }, distributions, starts, ({ idleMib }) => idleMib),
   ]
-}
-
-function bySide<Each>(
-  [ours, theirs]: readonly (readonly Each[])[],
-  figureOf: (run: Each) => number,
-  peerSuffix = '',
-): Pick<Measurement, 'values' | 'peer'> {
-  const values = ours!.map(figureOf)
-  if (theirs === undefined) return { values }
-  const name = `${distributions[1]!.name}${peerSuffix}`
-  return { values, peer: { name, values: theirs.map(figureOf) } }
 }

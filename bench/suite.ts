@@ -23,7 +23,7 @@ import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { rounded } from './support/figures.ts'
 import { jsonOption, printMeasurements, type Measurement } from './support/measurement.ts'
 import { countOption } from './support/options.ts'
-import { inTurn } from './support/pairs.ts'
+import { runRounds } from './support/pairs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const CLIENTS = ['kafkajs', 'confluent', 'platformatic']
@@ -111,21 +111,15 @@ async function compare(): Promise<readonly Measurement[]> {
 }
 
 async function measure(client: string, ours: Side, theirs: Side): Promise<Measurement> {
-  const times = new Map([ours, theirs].map((side) => [side, [] as number[]]))
-  for (let pair = 0; pair < options.pairs; pair += 1) {
-    for (const side of inTurn([ours, theirs], pair)) {
-      const seconds = await side.run(client)
-      times.get(side)!.push(seconds)
-      process.stderr.write(`${client}, pair ${pair + 1}: ${side.name} ${seconds} s\n`)
-    }
-  }
+  const sides = [ours, theirs]
+  const times = await runRounds(sides, options.pairs, async (side, pair) => {
+    const seconds = await side.run(client)
+    process.stderr.write(`${client}, pair ${pair + 1}: ${side.name} ${seconds} s\n`)
+    return seconds
+  })
 
   const figure = { id: `suite.${client}.time`, name: `a suite of ${TESTS} tests with ${client}` }
-  return compareSides(
-    { ...figure, unit: 's', better: 'lower' },
-    [ours, theirs],
-    [...times.values()],
-  )
+  return compareSides({ ...figure, unit: 's', better: 'lower' }, sides, times)
 }
 
 /** Throws unless every test passes. */

@@ -13,7 +13,7 @@ import type { BenchBaseline, ReportPlan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, BenchRun } from '../report/report.ts'
 import { withMachineLoad } from '../support/machine-load.ts'
-import { inTurn } from '../support/pairs.ts'
+import { inTurn, runRounds } from '../support/pairs.ts'
 import { BenchCluster } from './target.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 import { describeFigures } from '../report/metrics.ts'
@@ -177,21 +177,17 @@ export async function alternate<Side extends { readonly name: string }>(
   runOnce: (side: Side, isLast: boolean) => Promise<BenchRun>,
 ): Promise<readonly (readonly BenchRun[])[]> {
   const { runs } = session.options
-  const bySide = sides.map((): BenchRun[] => [])
-  for (let number = 1; number <= runs; number += 1) {
-    const order = inTurn(sides, number - 1)
-    for (const side of order) {
-      session.signal.throwIfAborted()
-      const { result: run, machineLoad } = await withMachineLoad(
-        () => runOnce(side, number === runs && side === order.at(-1)),
-        // An existing cluster may run on this machine.
-        { usesOtherProcesses: session.isExternal },
-      )
-      bySide[sides.indexOf(side)]!.push({ ...run, machineLoad })
-      session.progress(`  ${side.name}, run ${number} of ${runs}: ${describeFigures(run.figures)}`)
-    }
-  }
-  return bySide
+  return await runRounds(sides, runs, async (side, round) => {
+    session.signal.throwIfAborted()
+    const isLast = round === runs - 1 && side === inTurn(sides, round).at(-1)
+    const { result: run, machineLoad } = await withMachineLoad(
+      () => runOnce(side, isLast),
+      // An existing cluster may run on this machine.
+      { usesOtherProcesses: session.isExternal },
+    )
+    session.progress(`  ${side.name}, run ${round + 1} of ${runs}: ${describeFigures(run.figures)}`)
+    return { ...run, machineLoad }
+  })
 }
 
 /** The `ssl.*` configs of brokers and their clients, with a new certificate authority. */

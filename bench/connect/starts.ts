@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Distribution } from '../../fixture/launch/index.ts'
 import { startWorker } from '../support/measured-worker.ts'
-import { inTurn } from '../support/pairs.ts'
+import { runRounds } from '../support/pairs.ts'
 import { residentMib } from '../support/process-figures.ts'
 
 const IDLE_MS = 1000
@@ -19,20 +19,12 @@ export async function compareStarts(
   directory: string,
   pairs: number,
 ): Promise<readonly (readonly Start[])[]> {
-  const starts = new Map(distributions.map((distribution) => [distribution, [] as Start[]]))
-  for (let round = 0; round <= pairs; round += 1) {
-    for (const distribution of inTurn(distributions, round)) {
-      const group = `start-${round}-${distributions.indexOf(distribution)}`
-      const started = await startWorker(
-        distribution,
-        join(directory, group),
-        bootstrapServers,
-        group,
-      )
-      await using worker = started.worker
-      await pause(IDLE_MS)
-      starts.get(distribution)!.push({ readyMs: started.readyMs, idleMib: residentMib(worker.pid) })
-    }
-  }
-  return [...starts.values()].map((own) => own.slice(1))
+  const starts = await runRounds(distributions, pairs + 1, async (distribution, round) => {
+    const group = `start-${round}-${distributions.indexOf(distribution)}`
+    const started = await startWorker(distribution, join(directory, group), bootstrapServers, group)
+    await using worker = started.worker
+    await pause(IDLE_MS)
+    return { readyMs: started.readyMs, idleMib: residentMib(worker.pid) }
+  })
+  return starts.map((own) => own.slice(1))
 }

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ConnectWorker } from '../../fixture/launch/index.ts'
+import { compareSides } from '../support/compared-figure.ts'
 import { adminOf } from '../support/measured-server.ts'
 import { callWorker, putConnector } from '../support/measured-worker.ts'
 import type { Measurement } from '../support/measurement.ts'
@@ -31,29 +32,17 @@ export async function compareCapture(
     return { ...run, rate: run.streaming.rate }
   })
 
-  const valuesOf = (read: (run: CaptureRun) => number): Pick<Measurement, 'values' | 'peer'> => ({
-    values: runs[0]!.map(read),
-    peer: { name: 'Java', values: runs[1]!.map(read) },
+  const phases = PHASES.flatMap((phase) => {
+    const name = `${label} ${phase}`
+    const rate = { id: `${id}.${phase}.rate`, name, unit: 'rows/s', isPlateau }
+    const cpu = { id: `${id}.${phase}.cpu`, name: `${name}, worker CPU`, unit: 'µs/row' }
+    return [
+      compareSides({ ...rate, better: 'higher' }, sides, runs, (run) => run[phase].rate),
+      compareSides({ ...cpu, better: 'lower' }, sides, runs, (run) => run[phase].cpuMicros),
+    ]
   })
-  const phases = PHASES.flatMap((phase): Measurement[] => [
-    {
-      id: `${id}.${phase}.rate`,
-      name: `${label} ${phase}`,
-      unit: 'rows/s',
-      better: 'higher',
-      ...valuesOf((run) => run[phase].rate),
-      isPlateau,
-    },
-    {
-      id: `${id}.${phase}.cpu`,
-      name: `${label} ${phase}, worker CPU`,
-      unit: 'µs/row',
-      better: 'lower',
-      ...valuesOf((run) => run[phase].cpuMicros),
-    },
-  ])
   const memory = { id: `${id}.memory`, name: `${label}, peak memory`, unit: 'MiB' }
-  return [...phases, { ...memory, better: 'lower', ...valuesOf(peakMibOf) }]
+  return [...phases, compareSides({ ...memory, better: 'lower' }, sides, runs, peakMibOf)]
 }
 
 /** Returns the peak resident size of a new worker. */

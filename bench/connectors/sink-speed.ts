@@ -47,7 +47,8 @@ export async function compareSink(
     compareSides(
       { id: `${id}.rate`, name: label, unit: 'rows/s', better: 'higher', isPlateau },
       sides,
-      runs.map((own) => own.map(({ rate }) => rate)),
+      runs,
+      ({ rate }) => rate,
     ),
     {
       id: `${id}.cpu`,
@@ -83,12 +84,15 @@ async function drain(
 
 async function runBareLoop(bench: ConnectorBench, load: SinkLoad): Promise<{ rate: number }> {
   const name = bench.newName()
-  const steps = load.bareSteps(name)
+  const [first, ...steps] = load.bareSteps(name)
   await load.create(name)
 
+  // Like the connector, the loop is timed from its first progress.
+  await first!()
   const startMs = performance.now()
   for (const step of steps) await step()
-  const rate = (load.rows / (performance.now() - startMs)) * 1000
+  const rows = (load.rows * steps.length) / (steps.length + 1)
+  const rate = (rows / (performance.now() - startMs)) * 1000
 
   await load.finish?.(name)
   return { rate }

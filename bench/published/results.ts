@@ -1,6 +1,7 @@
 // The results file, from which `npm run generate` writes every published figure.
 import { METRICS, type MetricName } from '../report/metrics.ts'
-import type { BenchSide, Report } from '../report/report.ts'
+import type { Report } from '../report/report.ts'
+import { compareSides } from '../support/compared-figure.ts'
 import type { Measurement } from '../support/measurement.ts'
 import type { PublishedBenchmark } from './benchmarks.ts'
 
@@ -37,22 +38,20 @@ export interface Results extends Conditions {
 /** Converts a report of `kafkette bench`. An ID is `BENCHMARK.CASE.METRIC`. */
 export function measurementsOf({ benchmark, cases }: Report): readonly Measurement[] {
   return cases.flatMap(({ name, sides }) => {
-    const [ours, theirs] = sides
+    const runs = sides.map((side) => side.runs)
     const words = name.toLowerCase().match(/[a-z0-9]+/g) ?? []
     const warmUps = sides.flatMap(({ warmUp }) => warmUp ?? [])
 
-    return REPORTED_METRICS.filter((metric) => ours!.summary[metric]).map((metric) => {
+    return REPORTED_METRICS.filter((metric) => sides[0]!.summary[metric]).map((metric) => {
       const { label, unit, better } = METRICS[metric]
-      const valuesOf = ({ runs }: BenchSide): number[] => runs.map((run) => run.figures[metric]!)
-      return {
+      const figure = {
         id: `${benchmark}.${words.join('-')}.${metric}`,
         name: `${name}, ${label}`,
         unit,
         better: better!,
-        values: valuesOf(ours!),
-        ...(theirs !== undefined && { peer: { name: theirs.name, values: valuesOf(theirs) } }),
         ...(warmUps.length > 0 && { isPlateau: warmUps.every(({ isPlateau }) => isPlateau) }),
       }
+      return compareSides(figure, sides, runs, ({ figures }) => figures[metric]!)
     })
   })
 }

@@ -3,7 +3,7 @@ import { KafketteError } from '../../src/base/errors.ts'
 import { POLLING } from '../mirror/mirror-bench.ts'
 import { compareSides } from '../support/compared-figure.ts'
 import type { Measurement } from '../support/measurement.ts'
-import { inTurn } from '../support/pairs.ts'
+import { runRounds } from '../support/pairs.ts'
 import { showProgress } from '../support/progress.ts'
 import type { StreamsApplication } from './applications.ts'
 import type { Source, StreamsBench } from './streams-bench.ts'
@@ -30,17 +30,12 @@ export async function firstResultTimes(
 
   const measurements: Measurement[] = []
   for (const { key, title, properties, count } of series) {
-    const times = new Map(applications.map((application) => [application, [] as number[]]))
-    for (let start = 0; start < count; start += 1) {
+    const times = await runRounds(applications, count, (application, start) => {
       showProgress(`First result, ${title}: start ${start + 1} of ${count}`)
-      for (const application of inTurn(applications, start)) {
-        times.get(application)!.push(await firstResultMs(bench, application, source, properties))
-      }
-    }
+      return firstResultMs(bench, application, source, properties)
+    })
     const figure = { id: `streams.first-result.${key}`, name: `Streams first result, ${title}` }
-    measurements.push(
-      compareSides({ ...figure, unit: 'ms', better: 'lower' }, applications, [...times.values()]),
-    )
+    measurements.push(compareSides({ ...figure, unit: 'ms', better: 'lower' }, applications, times))
   }
   showProgress('')
   return measurements

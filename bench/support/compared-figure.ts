@@ -1,12 +1,13 @@
 import type { Measurement } from './measurement.ts'
 
-/** `valuesBySide` is in the order of `sides`: Kafkette, and then its peer if there is one. */
-export function compareSides(
+/** `runsBySide` is in the order of `sides`: Kafkette, and then its peer if there is one. */
+export function compareSides<Run>(
   figure: Omit<Measurement, 'values' | 'peer'>,
   sides: readonly { readonly name: string }[],
-  valuesBySide: readonly (readonly number[])[],
+  runsBySide: readonly (readonly Run[])[],
+  valueOf: (run: Run) => number = Number,
 ): Measurement {
-  const [values = [], peerValues] = valuesBySide
+  const [values = [], peerValues] = runsBySide.map((runs) => runs.map((run) => valueOf(run)))
   const peer = peerValues && { name: sides[1]!.name, values: peerValues }
   return { ...figure, values, ...(peer && { peer }) }
 }

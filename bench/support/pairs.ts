@@ -1,4 +1,4 @@
-// Paired runs of sides that stay up between their runs, such as two workers.
+// Runs of sides that take turns, such as two workers.
 import { hasStoppedRising } from '../cluster/warm-up.ts'
 
 export interface PairCounts {
@@ -18,7 +18,23 @@ export function inTurn<Side>(sides: readonly Side[], round: number): readonly Si
   return round % 2 === 0 ? sides : sides.toReversed()
 }
 
-/** Warms the sides up until their rates stop rising, and then runs the measured pairs. */
+/** Runs each side once per round. Returns the runs of each side, in the order of the sides. */
+export async function runRounds<Side, Run>(
+  sides: readonly Side[],
+  rounds: number,
+  runOnce: (side: Side, round: number) => Run | Promise<Run>,
+): Promise<readonly (readonly Run[])[]> {
+  const runs = new Map(sides.map((side) => [side, [] as Run[]]))
+  for (let round = 0; round < rounds; round += 1) {
+    for (const side of inTurn(sides, round)) runs.get(side)!.push(await runOnce(side, round))
+  }
+  return [...runs.values()]
+}
+
+/**
+ * Runs pairs until the rates have stopped rising, and returns the last ones. These count for the
+ * plateau too, because a JVM can stay level for a while and then get faster again.
+ */
 export async function runPairs<
   Side extends { readonly name: string },
   Run extends { readonly rate: number },
@@ -29,20 +45,13 @@ export async function runPairs<
   runOnce: (side: Side) => Promise<Run>,
 ): Promise<PairedRuns<Run>> {
   const runs = new Map(sides.map((side) => [side, [] as Run[]]))
-  let rounds = 0
-  const runPair = async (kind: string): Promise<void> => {
-    for (const side of inTurn(sides, rounds)) runs.get(side)!.push(await runOnce(side))
-    rounds += 1
-    const rates = sides.map((side) => `${side.name} ${Math.round(runs.get(side)!.at(-1)!.rate)}/s`)
-    process.stderr.write(`${label}, ${kind}: ${rates.join(', ')}\n`)
-  }
-
   let isPlateau = false
-  while (rounds < (isPlateau ? warmUp : 2 * warmUp)) {
-    await runPair('warm-up')
+  for (let round = 0; round < pairs + (isPlateau ? warmUp : 2 * warmUp); round += 1) {
+    for (const side of inTurn(sides, round)) runs.get(side)!.push(await runOnce(side))
     isPlateau = [...runs.values()].every((own) => hasStoppedRising(own.map(({ rate }) => rate)))
-  }
 
-  for (let pair = 1; pair <= pairs; pair += 1) await runPair(`pair ${pair}`)
+    const rates = sides.map((side) => `${side.name} ${Math.round(runs.get(side)!.at(-1)!.rate)}/s`)
+    process.stderr.write(`${label}, pair ${round + 1}: ${rates.join(', ')}\n`)
+  }
   return { runs: [...runs.values()].map((own) => own.slice(-pairs)), isPlateau }
 }

@@ -43,12 +43,14 @@ export function measurementsOfRuns(
     compareSides(
       { id: `${id}.rate`, name, unit: 'records/s', better: 'higher', isPlateau },
       sides,
-      runs.map((own) => own.map(({ rate }) => rate)),
+      runs,
+      ({ rate }) => rate,
     ),
     compareSides(
       { id: `${id}.cpu`, name: `${name}, CPU time per record`, unit: 'µs', better: 'lower' },
       sides,
-      runs.map((own) => own.map(({ cpuMicros }) => cpuMicros)),
+      runs,
+      ({ cpuMicros }) => cpuMicros,
     ),
     compareSides(
       { id: `${id}.memory`, name: `${name}, peak memory`, unit: 'MiB', better: 'lower' },

@@ -31,3 +31,10 @@ it('doubles the warm-up of a side that keeps getting faster, and reports that', 
   expect(isPlateau).toBe(false)
   expect(runs[1]).toMatchObject([{ round: 6 }, { round: 7 }])
 })
+
+it('goes on if a side stays level during the warm-up, and gets faster afterwards', async () => {
+  const { runs, isPlateau } = await run((name, round) => (name === 'b' && round >= 4 ? 20 : 10))
+
+  expect(isPlateau).toBe(true)
+  expect(runs[1]).toMatchObject([{ rate: 20 }, { rate: 20 }])
+})
