@@ -46,7 +46,7 @@ export const PUBLISHED_BENCHMARKS: readonly PublishedBenchmark[] = [
     method: 'The same load with lz4 and TLS, from Java clients that do both on the same cores.',
   },
   {
-    args: ['connect'],
+    args: ['connect', '--only', 'json,avro,transforms,start'],
     method:
       'One task on each worker generates or counts records, so no external system takes part.',
   },
