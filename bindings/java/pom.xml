@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.kafkette</groupId>
   <artifactId>kafkette</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Kafkette</name>
   <description>A Kafka cluster for JUnit and Spring Boot tests that needs no Docker.</description>
   <licenses>

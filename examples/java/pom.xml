@@ -24,7 +24,7 @@
     <dependency>
       <groupId>dev.kafkette</groupId>
       <artifactId>kafkette</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

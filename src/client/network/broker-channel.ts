@@ -9,7 +9,7 @@ import { ClientConnection } from './connection.ts'
 import { KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
 
 const FIRST_API_VERSIONS_VERSION = 4
-const SOFTWARE = { clientSoftwareName: 'kafkette', clientSoftwareVersion: '0.4.0' } as const
+const SOFTWARE = { clientSoftwareName: 'kafkette', clientSoftwareVersion: '0.5.0' } as const
 
 /** A request whose version is chosen after the ApiVersions exchange. */
 export interface Call<Req, Res> {
