@@ -15,8 +15,8 @@ import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Streams from '../../platform/streams/index.ts'
 import type { PlaygroundApi, Update } from '../../teaching/model/playground.ts'
 
-/** 0.1.0, and the commits of a second 0.1.0, 0.2.0, a late 0.3.0 and 0.4.0. */
-const RELEASES = ['0.1.0', '08c8650b', 'da99d549', 'e8544078', 'ebabd2137'] as const
+/** 0.1.0, and the commits of a second 0.1.0, 0.2.0, a late 0.3.0, 0.4.0 and 0.5.0. */
+const RELEASES = ['0.1.0', '08c8650b', 'da99d549', 'e8544078', 'ebabd2137', '50fc93e7b'] as const
 
 /** A sample also has a data directory that was written as each of these Kafka releases. */
 export const OLDER_PROTOCOLS: readonly string[] = ['2.8', '3.9']

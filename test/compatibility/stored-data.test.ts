@@ -144,7 +144,8 @@ it.each(releasesSince('ebabd2137'))(
       clusterId: string
       levels: { name: string; level: number }[]
     }
-    expect(levels).toContainEqual({ name: 'metadata.version', level: 30 })
+    const { level } = levels.find(({ name }) => name === 'metadata.version')!
+    expect(level).toBeGreaterThanOrEqual(30)
 
     await using k = await startCluster({ ...OPTIONS, brokers: 3 })
     expect(k.clusterId).toBe(clusterId)
@@ -168,7 +169,7 @@ it.each(releasesSince('ebabd2137'))(
     expect(offsets).toMatchObject([{ partitions: [{ partition: 0, offset: '1' }] }])
 
     await expect(k.broker(1).restart({ protocol: '3.9' })).rejects.toThrow(
-      'finalized metadata.version=30',
+      `finalized metadata.version=${level}`,
     )
   },
 )

@@ -1,4 +1,4 @@
-// Writes a sample of stored data with a released version. Run all three write-*.ts scripts, and
+// Writes a sample of stored data with a released version. Run every write-*.ts script, and
 // add the release to RELEASES in sample.ts.
 // Usage: node test/compatibility/write-sample.ts CHECKOUT_OF_THE_RELEASE OUTPUT_DIRECTORY
 // Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a, and every

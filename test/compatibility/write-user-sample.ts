@@ -1,6 +1,6 @@
 // Adds to a sample what users keep outside a cluster: seeds of chaos schedule 3 and of maintenance,
-// simulation replays, a policy file, course progress and a baseline of `kafkette bench service`.
-// It takes the arguments of write-sample.ts.
+// simulation replays, a policy file, course progress, a teacher's exercise with a student's progress,
+// and a baseline of `kafkette bench service`. It takes the arguments of write-sample.ts.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +8,7 @@ import type * as ConfigFile from '../../cli/start/config-file.ts'
 import type * as Chaos from '../../scenarios/chaos/index.ts'
 import type * as Faults from '../../scenarios/chaos/simulation/fault-table.ts'
 import type * as Plans from '../../scenarios/chaos/simulation/run-plan.ts'
+import type * as Exercises from '../../teaching/exercises/project.ts'
 import type * as Teaching from '../../teaching/playground/playground.ts'
 import { loadCourseHooks, renderWithStorage } from './course-hooks.ts'
 import { simulateBilling } from './commands.ts'
@@ -29,6 +30,7 @@ writeFileSync('user/schedule-3.json', JSON.stringify(thirdSchedules(chaos)))
 writeFileSync('user/maintenance.json', JSON.stringify(maintenanceSchedules(chaos)))
 await writePolicy()
 await writeProgress()
+await writeExercise()
 await writeReplays()
 writeServiceBaseline()
 
@@ -59,6 +61,20 @@ async function writeProgress(): Promise<void> {
     hooks.useCourse(lessons, { revision: 1, lessons, completed, current: null }).setShowsAll(true)
   })
   writeFileSync('user/progress.json', JSON.stringify({ items, completed, solved }))
+}
+
+/** Stores a project with the exercise of the release's manual, solved after one hint. */
+async function writeExercise(): Promise<void> {
+  const { ExerciseProject } = (await load('teaching/exercises/project.ts')) as typeof Exercises
+  const page = readFileSync(join(release, 'docs/reference/exercises.md'), 'utf8')
+  mkdirSync('teacher/javascript/exercises', { recursive: true })
+  writeFileSync('teacher/exercises.yaml', /```yaml exercises\.yaml\n(.*?)```/s.exec(page)![1]!)
+  writeFileSync('teacher/javascript/exercises/refunds.mjs', '')
+
+  const sources = { builtIn: join(release, 'examples/exercises'), from: 'teacher' }
+  const project = ExerciseProject.create('user/course', 'javascript', sources)
+  project.revealHint(project.exercises[0]!)
+  project.setSolved(project.exercises[0]!, true)
 }
 
 /** Stores the loss that a search finds in the example, and a `--replay` value for every fault. */

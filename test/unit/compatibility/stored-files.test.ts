@@ -18,6 +18,7 @@ import { runAnyPlan } from '../../../scenarios/campaigns/campaign/run-seed.ts'
 import * as chaos from '../../../scenarios/chaos/index.ts'
 import { parseReplay, type Replay } from '../../../scenarios/chaos/simulation/run-plan.ts'
 import { parseSchedule } from '../../../scenarios/simulator/plan/plan-file.ts'
+import { ExerciseProject } from '../../../teaching/exercises/project.ts'
 import { Playground } from '../../../teaching/playground/playground.ts'
 import { loadCourseHooks, renderWithStorage } from '../../compatibility/course-hooks.ts'
 import {
@@ -157,6 +158,18 @@ it.each(releasesSince('ebabd2137'))('keeps the figures of a service baseline of 
   )
   expect(notes).toEqual([])
 })
+
+it.each(releasesSince('50fc93e7b'))(
+  "keeps an exercise and a student's progress of %s",
+  (release) => {
+    extract(samplePath(release, 'user-files.json.gz'), '.')
+    const project = ExerciseProject.find('course/exercises', { builtIn: 'unused' })
+
+    expect(project.exercises).toMatchObject([{ name: 'refunds', faults: [{ fault: 'kill' }] }])
+    expect(project.progress).toMatchObject({ language: 'javascript', solved: ['refunds'] })
+    expect(project.revealHint(project.exercises[0]!)).toHaveLength(2)
+  },
+)
 
 describe.each(releasesSince('e8544078'))("a user's data of %s", (release) => {
   beforeEach(() => extract(samplePath(release, 'user-files.json.gz'), '.'))
