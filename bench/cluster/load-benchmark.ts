@@ -60,7 +60,6 @@ export async function runLoadBenchmark(
   const { cases } = options
   const isCompared = session.options.against !== undefined
   const limits = warmUpLimits(isCompared ? WARM_UP.compared : WARM_UP.alone, options)
-  const jvmLimits = warmUpLimits(WARM_UP.jvm, options)
   const warmUpSettings = { warmUpMs: limits.minMs, maxWarmUpMs: limits.maxMs }
   checkOptions(session, options)
   const planned = cases.map(({ name, settings }) => ({ name, settings: { ...settings } }))
@@ -85,7 +84,7 @@ export async function runLoadBenchmark(
         for (const target of servers) {
           const paths = warmed.get(target) ?? new Set<string>()
           if (limits.maxMs === 0 || paths.has(codePathOf(settings))) continue
-          const full = target === targets[0] ? limits : jvmLimits
+          const full = target === targets[0] ? limits : jvmLimits(settings.brokers ?? 1, options)
           const own = paths.size === 0 ? full : shortened(full)
           const chosen = target === loop ? LOOP_WARM_UP : own
           warmUps.set(target, await warmUpTarget(session, { ...run, target }, chosen))
@@ -175,6 +174,12 @@ function codePathOf(settings: LoadCase): string {
 /** For a cluster that an earlier case has warmed up. */
 function shortened({ minMs, maxMs }: WarmUpLimits): WarmUpLimits {
   return { minMs: minMs / 4, maxMs: maxMs / 3 }
+}
+
+/** The JVMs of a cluster share the cores, so each one delays the compilers of the others. */
+export function jvmLimits(brokers: number, options: LoadOptions): WarmUpLimits {
+  const { minMs, maxMs } = WARM_UP.jvm
+  return warmUpLimits({ minMs: brokers * minMs, maxMs: brokers * maxMs }, options)
 }
 
 function warmUpLimits(

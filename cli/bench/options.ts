@@ -144,12 +144,12 @@ export function suiteOptions(benchmark: LoadBenchmark): readonly Option[] {
     ...(benchmark === 'throughput' ? [bareLoop] : []),
     option(
       '--warm-up <time>',
-      'minimum warm-up; 0 disables it (default: 3s; with --against, 20s and 60s for the JVM)',
+      'minimum warm-up; 0 disables it (default: 3s; with --against, 20s, and 60s per JVM)',
       duration(0),
     ),
     option(
       '--max-warm-up <time>',
-      'limit if throughput keeps rising (default: 10s; with --against, 40s and 120s for the JVM)',
+      'limit if throughput keeps rising (default: 10s; with --against, 40s, and 120s per JVM)',
       duration(0),
     ),
   ]

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { jvmLimits } from '../../../../bench/cluster/load-benchmark.ts'
 import { warmUp } from '../../../../bench/cluster/warm-up.ts'
 
 it.each([
@@ -18,4 +19,9 @@ it.each([
     isPlateau,
     seconds,
   })
+})
+
+it('gives each JVM of a cluster its own time, unless the user sets the limits', () => {
+  expect(jvmLimits(3, { cases: [] })).toEqual({ minMs: 180_000, maxMs: 360_000 })
+  expect(jvmLimits(3, { cases: [], warmUpMs: 0 })).toEqual({ minMs: 0, maxMs: 0 })
 })
