@@ -10,8 +10,6 @@ const AGAINST_KAFKA = ['--against', 'kafka', '--runs', '5']
 /** Each run stays in the page cache. */
 const THROUGHPUT = [...AGAINST_KAFKA, '--duration', '2s', '--max-bytes', '1GiB']
 const JSON_RECORDS = ['--payload', 'json', '--record-size', '300', '--batch-size', '16KiB']
-/** Three JVMs share two cores, and so need longer to compile. */
-const LONG_WARM_UP = ['--warm-up', '2m', '--max-warm-up', '3m']
 
 export const PUBLISHED_BENCHMARKS: readonly PublishedBenchmark[] = [
   {
@@ -37,7 +35,7 @@ export const PUBLISHED_BENCHMARKS: readonly PublishedBenchmark[] = [
     method: 'Compressed JSON on one broker.',
   },
   {
-    args: ['throughput', ...THROUGHPUT, '--suite', '--only', 'production', ...LONG_WARM_UP],
+    args: ['throughput', ...THROUGHPUT, '--suite', '--only', 'production'],
     method:
       'Three brokers, 24 partitions with three replicas, two idempotent producers, keyed JSON of 300 bytes and a consumer. The load generator neither compresses nor decompresses.',
   },

@@ -1,6 +1,7 @@
 // The results file, from which `npm run generate` writes every published figure.
 import { METRICS, type MetricName } from '../report/metrics.ts'
 import type { Report } from '../report/report.ts'
+import { busyShareOf } from '../report/warnings.ts'
 import { compareSides } from '../support/compared-figure.ts'
 import type { Measurement } from '../support/measurement.ts'
 import type { PublishedBenchmark } from './benchmarks.ts'
@@ -37,7 +38,8 @@ export interface Results extends Conditions {
 
 /** Converts a report of `kafkette bench`. An ID is `BENCHMARK.CASE.METRIC`. */
 export function measurementsOf({ benchmark, cases }: Report): readonly Measurement[] {
-  return cases.flatMap(({ name, sides }) => {
+  return cases.flatMap((each) => {
+    const { name, sides } = each
     const runs = sides.map((side) => side.runs)
     const words = name.toLowerCase().match(/[a-z0-9]+/g) ?? []
     const warmUps = sides.flatMap(({ warmUp }) => warmUp ?? [])
@@ -49,6 +51,7 @@ export function measurementsOf({ benchmark, cases }: Report): readonly Measureme
         name: `${name}, ${label}`,
         unit,
         better: better!,
+        ...(busyShareOf(each) !== null && { isBusy: true }),
         ...(warmUps.length > 0 && { isPlateau: warmUps.every(({ isPlateau }) => isPlateau) }),
       }
       return compareSides(figure, sides, runs, ({ figures }) => figures[metric]!)

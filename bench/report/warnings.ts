@@ -36,6 +36,6 @@ export function listWarnings({ benchmark, settings, cases }: Report): readonly s
   ].filter((warning) => warning !== false)
 }
 
-function busyShareOf({ sides }: CaseResult): number | null {
+export function busyShareOf({ sides }: CaseResult): number | null {
   return findBusyShare(sides.flatMap(({ runs }) => runs.map(({ machineLoad }) => machineLoad)))
 }

@@ -13,6 +13,8 @@ export interface Measurement {
   readonly peer?: { readonly name: string; readonly values: readonly number[] }
   /** Whether the rates of both sides stopped rising before the pairs. Absent without a warm-up. */
   readonly isPlateau?: boolean
+  /** Present if other work disturbed these runs, which a long benchmark's average can hide. */
+  readonly isBusy?: boolean
 }
 
 /** Each pair's ratio, which is above 1 if Kafkette is better. */
