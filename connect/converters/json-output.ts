@@ -129,8 +129,9 @@ export class JsonOutput {
     this.#writeGroup(whole, 1)
     this.writeCharacter('.')
 
-    const minEnd = this.#end + 1
     this.#writeGroup(scaled - whole * FRACTION_SIZE, FRACTION_DIGITS)
+    // Writing can move the document to a new slab, so the position is taken afterwards.
+    const minEnd = this.#end - FRACTION_DIGITS + 1
     while (this.#end > minEnd && this.#slab[this.#end - 1] === ZERO) this.#end -= 1
     return true
   }

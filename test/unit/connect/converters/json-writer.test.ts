@@ -40,3 +40,13 @@ test("a number has Java's text, whether or not its digits are written directly",
     { numRuns: 2000 },
   )
 })
+
+test('a double has no trailing zeros, wherever it crosses the end of a slab', () => {
+  for (let length = 0; length < 100; length += 1) {
+    const fresh = new JsonWriter({ hasNumericDecimals: false, replacesNull: true })
+    fresh.bytes(null, 'x'.repeat(length))
+    const texts = Array.from({ length: 100 }, () => String(fresh.bytes(null, [1.5])))
+
+    expect(new Set(texts)).toEqual(new Set(['[1.5]']))
+  }
+})
