@@ -50,6 +50,9 @@ const OLDER_DIRECTORIES = releasesSince('e8544078').flatMap((release) =>
   })),
 )
 
+/** The level to which each release upgraded its cluster. */
+const METADATA_VERSIONS: Record<string, number> = { ebabd2137: 30, '50fc93e7b': 33 }
+
 beforeEach(enterTemporaryDirectory)
 
 describe.each([...DIRECTORIES, ...OLDER_DIRECTORIES])('$file of $release', (directory) => {
@@ -144,8 +147,8 @@ it.each(releasesSince('ebabd2137'))(
       clusterId: string
       levels: { name: string; level: number }[]
     }
-    const { level } = levels.find(({ name }) => name === 'metadata.version')!
-    expect(level).toBeGreaterThanOrEqual(30)
+    const level = METADATA_VERSIONS[release]
+    expect(levels).toContainEqual({ name: 'metadata.version', level })
 
     await using k = await startCluster({ ...OPTIONS, brokers: 3 })
     expect(k.clusterId).toBe(clusterId)
