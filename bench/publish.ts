@@ -3,7 +3,8 @@
 // needs an idle machine, Java, Maven and the servers of `npm run test:connectors`.
 //
 // Each benchmark is a process of its own. The results so far are kept in build/, so an interrupted
-// run continues if the commit, the versions and the host are the same.
+// run continues if the commit, the versions and the host are the same. It then repeats the benchmarks
+// during which the machine was busy.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -41,18 +42,19 @@ const program = new Command('npm run bench publish --').parse(process.argv.slice
 })
 
 const progress = resume(await readConditions())
-for (const benchmark of PUBLISHED_BENCHMARKS.slice(progress.benchmarks.length)) {
-  const result = await measure(benchmark)
-  if (!isDeepStrictEqual(await readConditions(), progress.conditions)) {
+const { conditions, benchmarks } = progress
+for (const [index, benchmark] of PUBLISHED_BENCHMARKS.entries()) {
+  if (benchmarks[index]?.busyShare === null) continue
+
+  benchmarks[index] = await measure(benchmark)
+  if (!isDeepStrictEqual(await readConditions(), conditions)) {
     program.error('The commit or a version changed during the run; start it again')
   }
 
-  progress.benchmarks.push(result)
   mkdirSync(dirname(PROGRESS_FILE), { recursive: true })
   writeFileSync(PROGRESS_FILE, JSON.stringify(progress))
 }
 
-const { conditions, benchmarks } = progress
 const results: Results = {
   format: 1,
   finishedAt: new Date().toISOString(),
@@ -100,8 +102,16 @@ async function measure(benchmark: PublishedBenchmark): Promise<BenchmarkResult> 
     return JSON.parse(json) as Report | readonly Measurement[]
   })
 
+  const busyShare = findBusyShare([machineLoad])
+  if (busyShare !== null) {
+    const percent = Math.round(100 * busyShare)
+    process.stderr.write(
+      `Other work took ${percent}% of the CPU time. Start again to repeat "${args[0]}".\n`,
+    )
+  }
+
   const measurements = 'cases' in result ? measurementsOf(result) : result
-  return { ...benchmark, busyShare: findBusyShare([machineLoad]), measurements }
+  return { ...benchmark, busyShare, measurements }
 }
 
 function withFewDigits(_: string, value: unknown): unknown {
