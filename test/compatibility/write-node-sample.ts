@@ -1,11 +1,10 @@
 // Adds to a sample the directory of `storage format --standalone` and `server`, after one record for
 // "orders". It takes the arguments of write-sample.ts.
-import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { CliProcess } from '../support/process/cli-process.ts'
 import { CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
-import { output, releaseMain } from './release.ts'
+import { output, releaseMain, runRelease } from './release.ts'
 import { archive, NO_RETENTION } from './sample.ts'
 
 const HOST = '127.0.0.1'
@@ -28,7 +27,3 @@ runRelease(['console-producer', ...topic], 'book\n')
 await server.stop()
 
 archive(directory, join(output, 'standalone-node.json.gz'))
-
-function runRelease(args: readonly string[], input = ''): void {
-  execFileSync(process.execPath, [releaseMain, ...args], { input })
-}

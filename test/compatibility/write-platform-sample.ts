@@ -1,7 +1,6 @@
 // Adds to a sample what 0.1.0 did not store: schemas, users and ACLs, Streams state, mirror and
 // MongoDB offsets, Compose data, chaos seeds, playground links and a benchmark baseline. It takes
 // the arguments of write-sample.ts, and needs the MongoDB server of `npm run test:connectors`.
-import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
@@ -17,7 +16,7 @@ import { mongoUri, startMongo } from '../../fixture/launch/servers/database-serv
 import type { Action, Setup } from '../../teaching/model/playground.ts'
 import type * as Teaching from '../../teaching/playground/playground.ts'
 import { withCompose } from './commands.ts'
-import { load, output, releaseMain } from './release.ts'
+import { load, output, releaseMain, runRelease } from './release.ts'
 import {
   archive,
   BENCHMARK,
@@ -100,10 +99,6 @@ writeFileSync('platform/production-seeds.json', JSON.stringify(productionSchedul
 archive('platform', join(output, 'platform.json.gz'))
 writeFileSync(join(output, 'chaos-seeds.json'), JSON.stringify(chaosSchedules(chaos)))
 leaveDirectory()
-
-function runRelease(args: readonly string[], input = ''): Buffer {
-  return execFileSync(process.execPath, [releaseMain, ...args], { input })
-}
 
 async function createLink(setup: Setup, actions: readonly Action[]) {
   const playground = new Playground()
