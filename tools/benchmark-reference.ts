@@ -13,6 +13,7 @@ interface Row {
 }
 
 const KIB_CASE = 'throughput.produce-1-kib-records'
+const PARTITIONS_CASE = 'throughput.produce-with-64-partitions-and-connections'
 const PRODUCTION_CASE = 'throughput.production-load-with-lz4-and-tls'
 const SECTIONS: Readonly<Record<string, readonly Row[]>> = {
   'Test speed and startup time': [
@@ -28,7 +29,8 @@ const SECTIONS: Readonly<Record<string, readonly Row[]>> = {
   'Broker throughput': [
     { label: 'Produce 1 KiB records', id: `${KIB_CASE}.mbPerSecond`, isHeadline: true },
     { label: 'p99 latency under that load', id: `${KIB_CASE}.latencyP99Ms` },
-    { label: 'Memory under that load', id: `${KIB_CASE}.brokerRssMib`, isHeadline: true },
+    { label: 'Produce to 64 partitions', id: `${PARTITIONS_CASE}.mbPerSecond` },
+    { label: 'Memory with 64 partitions', id: `${PARTITIONS_CASE}.brokerRssMib`, isHeadline: true },
     { label: 'Fetch 1 KiB records', id: 'throughput.fetch-with-8-connections.mbPerSecond' },
     { label: 'Three replicas, lz4, TLS and a consumer', id: `${PRODUCTION_CASE}.mbPerSecond` },
     {
@@ -38,8 +40,8 @@ const SECTIONS: Readonly<Record<string, readonly Row[]>> = {
     },
   ],
   'Kafka Connect, MirrorMaker and Kafka Streams speed': [
-    { label: 'Source with JSON schemas', id: 'connect.source.json.rate' },
-    { label: 'Sink with JSON schemas', id: 'connect.sink.json.rate' },
+    { label: 'Connect source with JSON schemas', id: 'connect.source.json.rate' },
+    { label: 'Connect sink with JSON schemas', id: 'connect.sink.json.rate' },
     { label: 'JDBC upserts on PostgreSQL, against a bare loop', id: 'jdbc.postgres.upsert.rate' },
     { label: 'MirrorMaker with 100 B records', id: 'mirror.100.rate' },
     { label: 'Streams word count', id: 'streams.word-count.rate' },
@@ -86,12 +88,12 @@ In a clone, \`npm run bench\` lists further benchmarks, and \`npm run bench NAME
 
 /** Returns the text of `docs/pictures/benchmarks.svg`. */
 export function benchmarkChart(results: Results): string {
-  const ratios = ROWS.flatMap(({ label, id }) => {
-    const measurement = find(results, id)
+  const ratios = ROWS.flatMap((row) => {
+    const measurement = find(results, row.id)
     const spread = spreadOf(pairRatios(measurement))
     // The ratios of start-up time and memory would dwarf the others.
-    const isSpeed = measurement.better === 'higher' || id === ROWS[0]!.id
-    return spread !== null && isSpeed ? { label, ...spread } : []
+    const isSpeed = measurement.better === 'higher' || row === ROWS[0]
+    return spread !== null && isSpeed ? { label: labelOf(results, row), ...spread } : []
   })
   const legend = `Against Apache Kafka ${results.versions.kafka}; above 1 is faster`
   return `${ratioChart('Speed of Kafkette', legend, ratios)}\n`
@@ -113,14 +115,14 @@ ${ONE_THREAD}`
 }
 
 function figureTable(results: Results, rows: readonly Row[]): string {
-  const cells = rows.map(({ label, id }) => {
-    const measurement = find(results, id)
+  const cells = rows.map((row) => {
+    const measurement = find(results, row.id)
     const { values, peer, unit } = measurement
     const medianOf = (runs: readonly number[]): string =>
       `${formatNumber(spreadOf(runs)!.median)} ${unit}`
     const ratio = spreadOf(pairRatios(measurement))
     return [
-      `${label}${isDoubtful(results, measurement) ? ' (uncertain)' : ''}`,
+      labelOf(results, row),
       medianOf(values),
       peer === undefined ? '' : medianOf(peer.values),
       ratio === null ? '' : formatRatio(ratio),
@@ -145,6 +147,10 @@ function warnings(results: Results): readonly string[] {
   const isNeeded = ROWS.some(({ id }) => isDoubtful(results, find(results, id)))
   const text = 'A row is uncertain if the machine was busy or a warm-up reached no plateau.'
   return isNeeded ? [text] : []
+}
+
+function labelOf(results: Results, { label, id }: Row): string {
+  return isDoubtful(results, find(results, id)) ? `${label} (uncertain)` : label
 }
 
 function isDoubtful({ benchmarks }: Results, measurement: Measurement): boolean {

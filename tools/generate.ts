@@ -1,8 +1,10 @@
 /** `npm run generate`: rewrites every generated file. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { readResults } from '../bench/published/results.ts'
 import { apiCoverage } from './api-coverage.ts'
 import { apiRoutes } from './api-routes.ts'
+import { benchmarkChart, benchmarkReference, withFigures } from './benchmark-reference.ts'
 import { catalogueReference } from './catalogue-reference.ts'
 import { causeReference } from './cause-reference.ts'
 import { cliReference } from './cli-reference.ts'
@@ -25,6 +27,7 @@ const ROOT = join(import.meta.dirname, '..')
 /** Folders that contain only generated files. */
 const OWNED_FOLDERS = ['src/wire/messages', 'src/wire/records']
 
+const results = readResults()
 const files = generateProtocol()
 files.set('broker/api/index.ts', apiRoutes())
 files.set('broker/config/config-keys.ts', generateConfigKeys())
@@ -45,6 +48,9 @@ files.set('docs/reference/causes.md', causeReference())
 files.set('docs/reference/findings.md', findingReference())
 files.set('docs/reference/catalogue.md', catalogueReference())
 files.set('docs/reference/metric-names.md', await metricReference())
+files.set('docs/reference/benchmarks.md', benchmarkReference(results))
+files.set('docs/pictures/benchmarks.svg', benchmarkChart(results))
+files.set('README.md', withFigures(readFileSync(join(ROOT, 'README.md'), 'utf8'), results))
 files.set('fixture/watch/event-kinds.ts', eventKinds())
 files.set('scenarios/chaos/faults/kind-summaries.ts', kindSummaries())
 for (const folder of OWNED_FOLDERS) {

@@ -1,4 +1,5 @@
 // The results file, from which `npm run generate` writes every published figure.
+import { readFileSync } from 'node:fs'
 import { METRICS, type MetricName } from '../report/metrics.ts'
 import type { Report } from '../report/report.ts'
 import { busyShareOf } from '../report/warnings.ts'
@@ -34,6 +35,10 @@ export interface Results extends Conditions {
   readonly format: 1
   readonly finishedAt: string
   readonly benchmarks: readonly BenchmarkResult[]
+}
+
+export function readResults(): Results {
+  return JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) as Results
 }
 
 /** Converts a report of `kafkette bench`. An ID is `BENCHMARK.CASE.METRIC`. */

@@ -45,6 +45,7 @@ it.each([
   const results = resultsOf(ALL.with(0, { ...ALL[0]!, ...doubt }), busyShare)
 
   expect(benchmarkReference(results)).toMatch(/50 tests \(uncertain\).*A row is uncertain if/s)
+  expect(benchmarkChart(results)).toContain('50 tests (uncertain)')
 })
 
 it('names a slow case that has no row', () => {
