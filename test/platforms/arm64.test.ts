@@ -1,5 +1,5 @@
-// Needs the packages qemu-user, libc6-arm64-cross and libstdc++6-arm64-cross. qemu emulates one
-// process, so these are only checks that start no other.
+// Needs the packages qemu-user, libc6-arm64-cross, libstdc++6-arm64-cross and libatomic1-arm64-cross.
+// qemu emulates one process, so these are only checks that start no other.
 import { join } from 'node:path'
 import { describe } from 'vitest'
 import { requireProgram } from '../../fixture/launch/servers/server-software.ts'

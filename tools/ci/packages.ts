@@ -33,6 +33,7 @@ export const MORE_SYSTEM_PACKAGES: DebianPackages = {
   'kcat libsasl2-modules-gssapi-mit': 'command -v kcat && ls /usr/lib/*/sasl2/libgssapiv2.so',
   'qemu-user': 'command -v qemu-aarch64',
   'libc6-arm64-cross libstdc++6-arm64-cross': 'test -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6',
+  'libatomic1-arm64-cross': 'test -e /usr/aarch64-linux-gnu/lib/libatomic.so.1',
 }
 
 export const CONDA_ENVIRONMENTS: Readonly<Record<string, CondaEnvironment>> = {
