@@ -106,7 +106,7 @@ async function measure(benchmark: PublishedBenchmark): Promise<BenchmarkResult> 
   if (busyShare !== null) {
     const percent = Math.round(100 * busyShare)
     process.stderr.write(
-      `Other work took ${percent}% of the CPU time. Start again to repeat "${args[0]}".\n`,
+      `Other work took ${percent}% of the CPU time. To repeat "${args[0]}", press Ctrl-C and start again.\n`,
     )
   }
 
