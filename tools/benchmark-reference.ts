@@ -110,7 +110,7 @@ export function withFigures(readme: string, results: Results): string {
 }
 
 function introduction({ host, versions }: Results): string {
-  return `These medians of Kafkette ${versions.kafkette} come from one machine with ${host.cores} cores (${host.cpu}). A ratio is the median of the pairs of runs, and is above 1 if Kafkette is better.
+  return `These medians of Kafkette ${versions.kafkette} come from one machine with ${host.cores} cores (${host.cpu}). On a shared VM, a run can vary by 30% or more. A ratio is the median of the pairs of runs, and is above 1 if Kafkette is better.
 ${ONE_THREAD}`
 }
 
