@@ -5,6 +5,9 @@ import type { Profile } from '../../simulator/plan/plan.ts'
 import { PROBES, type EventProbe } from '../../simulator/probes/index.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
+/** The profiles with readers or consumer groups. Share groups have all-records-accepted instead. */
+const WITH_CONSUMERS: readonly Profile[] = ['data', 'groups', 'quorum', 'connect', 'transactions']
+
 export interface KindCoverage {
   readonly kind: ClusterFaultKind
   /** Seeds in which it fired. */
@@ -58,8 +61,7 @@ export function expectedInvariants(profiles: ReadonlySet<Profile>): readonly Inv
     if (code.startsWith('T')) return has('transactions')
     if (code.startsWith('S')) return has('shares')
     if (code.startsWith('V')) return has('voters')
-    // The voters profile has no consumers.
-    if (name === 'consumers-catch-up') return [...profiles].some((each) => each !== 'voters')
+    if (name === 'consumers-catch-up') return has(...WITH_CONSUMERS)
     // For consumer groups, liveness is covered by group-stabilizes instead.
     if (code.startsWith('C') || name === 'groups-and-tasks-run') return has('connect')
     // The quorum profile has too few records to need several producers, readers or segments.
