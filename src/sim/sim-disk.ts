@@ -66,6 +66,7 @@ export class SimDisk {
   readonly #failedFolders = new Set<string>()
   #capacityBytes = Infinity
   #isLying = false
+  #areFaultsSuspended = false
   #extraFsyncUs = 0
   #operationsRun = 0
   #powerCycle = 0
@@ -133,7 +134,7 @@ export class SimDisk {
 
   /** Consumes the next fault that `failNext` has queued for this operation. */
   takeFault(operation: DiskOperation): DiskErrorCode | null {
-    if (this.#faults.size === 0) return null
+    if (this.#faults.size === 0 || this.#areFaultsSuspended) return null
     return this.#faults.get(operation)?.shift() ?? null
   }
 
@@ -148,11 +149,21 @@ export class SimDisk {
   }
 
   isFailed(path: string): boolean {
-    if (this.#failedFolders.size === 0) return false
+    if (this.#failedFolders.size === 0 || this.#areFaultsSuspended) return false
     for (const folder of this.#failedFolders) {
       if (path === folder || path.startsWith(`${folder}/`)) return true
     }
     return false
+  }
+
+  /** Lets an observer read through the node's code. Injected errors remain for the node itself. */
+  withoutFaults<T>(read: () => T): T {
+    this.#areFaultsSuspended = true
+    try {
+      return read()
+    } finally {
+      this.#areFaultsSuspended = false
+    }
   }
 
   /** Discards the one-off faults that have not fired yet. */

@@ -160,6 +160,7 @@ export class SimRun {
       nodes: cluster.views,
       budget: this.#budget,
       readFile: (nodeId, path, position, length) => cluster.written(nodeId, path, position, length),
+      withoutDiskFaults: (nodeId, read) => cluster.machineOf(nodeId).disk.withoutFaults(read),
       initialVoters: cluster.initialVoters,
       directoryId: (nodeId) => cluster.directoryId(nodeId),
       onProbe: (kind) =>

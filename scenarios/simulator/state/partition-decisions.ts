@@ -125,14 +125,15 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     // Consumers cannot read above the replica's high watermark.
     const to = Math.min(log.highWatermark, known.endOffset)
     if (from >= to) return
-    const { report } = this.#watch
+    const { report, state } = this.#watch
     report.evaluated('aborted-index-matches-log')
     const words = (transaction: ListedTransaction): readonly string[] => {
       const firstOffset = firstMet(replica.model, transaction, from)
       if (firstOffset === null || transaction.lastOffset >= to) return []
       return [wordsOf({ ...transaction, firstOffset })]
     }
-    const own = log.abortedTransactions(from, to).flatMap(words).join(', ')
+    const listed = state.withoutDiskFaults(replica.nodeId, () => log.abortedTransactions(from, to))
+    const own = listed.flatMap(words).join(', ')
     const due = known.abortedIn(from, to).flatMap(words).join(', ')
     if (own === due) return
     const range = `for [${from}, ${to})`

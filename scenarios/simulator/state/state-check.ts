@@ -14,6 +14,8 @@ export interface CheckedCluster {
    * checking has no side effects. If it is absent, checks read through the node's log.
    */
   readonly readFile?: (nodeId: number, path: string, position: number, length: number) => Buffer
+  /** Calls code of a node that reads its disk, without triggering the disk's injected errors. */
+  withoutDiskFaults<T>(nodeId: number, read: () => T): T
   /** The synced value of a key in a node's store. Absent if faults can lose synced data. */
   readonly durableValue?: (nodeId: number, key: string) => unknown
   /** The directory IDs that a dynamic quorum was formatted with, by node ID. */

@@ -180,6 +180,7 @@ export class StateBench implements StateReport {
       nowMs: () => this.world.scheduler.nowMs,
       nodes: this.nodes,
       budget: this.budget,
+      withoutDiskFaults: (_, read) => read(),
       ...cluster,
       ...(readsFiles ? { readFile: this.#readFile } : {}),
     }

@@ -449,6 +449,22 @@ describe('every operation that changes a disk', () => {
   })
 })
 
+describe('an observer', () => {
+  it.each([
+    ['a read error', (node: SimNode) => node.disk.failNext('read', 'EIO')],
+    ['an error at open', (node: SimNode) => node.disk.failNext('open', 'EIO')],
+    ['a failed log directory', (node: SimNode) => node.disk.failFolder('logs')],
+  ])('reads despite %s, which the node still gets', (_, inject) => {
+    const { node } = startNode()
+    node.ports.disk.makeDirectory('logs')
+    node.ports.disk.open('logs/f').append([Buffer.from('abc')])
+    inject(node)
+
+    expect(node.disk.withoutFaults(() => textOf(node, 'logs/f'))).toBe('abc')
+    expect(codeOf(() => textOf(node, 'logs/f'))).toBe('EIO')
+  })
+})
+
 function syncFile(world: SimWorld, node: SimNode, path: string): void {
   wait(world, (done) => node.ports.disk.open(path).fsync(done))
 }
