@@ -15,7 +15,8 @@ async function run(handler: string) {
       app: { command: [process.execPath, '-e', code] },
       input: 'orders',
       baseline: true,
-      faults: [{ fault: 'kill', target: 'app' }],
+      // Only a restarted process joins again, so the run cannot end before the first one has exited.
+      faults: [{ fault: 'kill', target: 'app', after: 'JoinGroup', timeout: '60s' }],
       expect: { sink: { http: 0 }, guarantee: 'at-least-once' },
     },
     { shrink: 0 },
