@@ -21,11 +21,15 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
   lesson:
     'Sequence numbers are stored in the log, so a new leader can distinguish a duplicate from a gap.',
   workload: [
-    producers(2, ONE_IN_FLIGHT),
+    // A Metadata request to the paused leader would take the place of the one Produce request.
+    producers(2, { ...ONE_IN_FLIGHT, metadataMaxAgeMs: 60_000 }),
     producers(1, { ...ONE_IN_FLIGHT, name: 'prober', probes: true }),
     readers(1),
   ],
   faults: [
+    // If a follower is slow, the other producers may be waiting for a replicated batch when the
+    // leader is paused. This one then still has a new batch for that leader.
+    at('0s', 'client-pause', 'producer-1', { until: '2500ms' }),
     at('1s', 'lost-response', leaderOf('t', 0)),
     // On real processes the pause must also cover a controller election. The network partition
     // starts before the requests to the paused leader time out and are retried.

@@ -18,7 +18,7 @@ import type { Fault } from './fault.ts'
 import { planSchema, type Plan } from './plan.ts'
 import { DEAD_LETTERS } from './poison.ts'
 import { assertValid } from '../../../src/base/value-schema.ts'
-import type { CopierPlan, WorkloadPlan } from './workload-plan.ts'
+import { MAX_IDEMPOTENT_IN_FLIGHT, type CopierPlan, type WorkloadPlan } from './workload-plan.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 /** Saved schedules may have any target for these. */
@@ -102,6 +102,14 @@ function checkClient(client: WorkloadPlan, plan: Plan, names: Names, path: strin
   if (!('topic' in client)) return
   checkKnown('topic', client.topic, names.topics, `${path}.topic`)
   if ('partitions' in client) checkPartitions(client.topic, client.partitions, plan, path)
+  if (
+    client.kind === 'producer' &&
+    client.idempotent &&
+    client.inFlight > MAX_IDEMPOTENT_IN_FLIGHT
+  ) {
+    const expected = `at most ${MAX_IDEMPOTENT_IN_FLIGHT} for an idempotent producer`
+    fail(`${path}.inFlight`, `expected ${expected}, found ${client.inFlight}`)
+  }
   if (client.kind === 'copier') checkCopier(client, plan, names, path)
   if (client.kind === 'group' && (client.late?.members ?? 0) >= client.members) {
     fail(`${path}.late.members`, `expected fewer than the group's ${client.members} members`)

@@ -16,6 +16,8 @@ import {
 } from '../../../src/base/value-schema.ts'
 
 export const MAX_PARTITIONS = 1000
+/** A broker deduplicates only this many batches of a producer. */
+export const MAX_IDEMPOTENT_IN_FLIGHT = 5
 
 const name = nonEmptyString
 const count = integer(1, 100)
@@ -33,13 +35,15 @@ const producer = object({
   acks: oneOf([-1, 0, 1]),
   idempotent: boolean,
   /** max.in.flight.requests.per.connection */
-  inFlight: integer(1, 5),
+  inFlight: count,
   batchRecords: integer(1),
   valueBytes: integer(0),
   compression: oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
   /** Cycles through the keys `k0` to `k<n-1>`; 0 means no keys. */
   keys: integer(0),
   requestTimeoutMs: positiveMs,
+  /** metadata.max.age.ms */
+  metadataMaxAgeMs: v.optional(positiveMs),
   /** Occasionally sends duplicates, sequence gaps and stale epochs. Needs idempotence. */
   probes: v.optional(boolean),
 })

@@ -19,6 +19,7 @@ export interface ClientLinkOptions {
   readonly ports: NodePorts
   readonly bootstrap: readonly Address[]
   readonly requestTimeoutMs: number
+  readonly metadataMaxAgeMs?: number
   readonly topics: readonly string[]
 }
 
@@ -32,7 +33,8 @@ export function clientProperties({
   clientId,
   bootstrap,
   requestTimeoutMs,
-}: Pick<ClientLinkOptions, 'clientId' | 'bootstrap' | 'requestTimeoutMs'>): Properties {
+  metadataMaxAgeMs = METADATA_MAX_AGE_MS,
+}: Omit<ClientLinkOptions, 'ports' | 'topics'>): Properties {
   return {
     'bootstrap.servers': bootstrapServers(bootstrap),
     'client.id': clientId,
@@ -42,7 +44,7 @@ export function clientProperties({
     'retry.backoff.max.ms': String(RETRY_MAX_MS),
     'reconnect.backoff.ms': String(RETRY_MS),
     'reconnect.backoff.max.ms': String(RETRY_MAX_MS),
-    'metadata.max.age.ms': String(METADATA_MAX_AGE_MS),
+    'metadata.max.age.ms': String(metadataMaxAgeMs),
   }
 }
 

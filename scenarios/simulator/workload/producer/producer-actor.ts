@@ -11,7 +11,7 @@ import {
   type WorkloadContext,
 } from '../workload-actor.ts'
 
-const IN_FLIGHT_MAX = 5
+const MAX_BURST_BATCHES = 5
 /** Minimum mean batch interval after the faults end, so that lagging followers can catch up. */
 const CALM_EVERY_MS = 300
 
@@ -23,7 +23,7 @@ interface PartitionState {
 
 /** Sends unique values to the partitions round-robin, in one producer session per incarnation. */
 export function createProducerActor(plan: ProducerPlan, context: WorkloadContext): Actor {
-  assert(plan.inFlight >= 1 && plan.inFlight <= IN_FLIGHT_MAX, `inFlight is ${plan.inFlight}`)
+  assert(plan.inFlight >= 1, `inFlight is ${plan.inFlight}`)
   assert(plan.partitions.length > 0, `producer ${plan.name} has no partitions`)
   return createActor(plan, context, ProducerIncarnation)
 }
@@ -87,7 +87,7 @@ class ProducerIncarnation implements Incarnation {
 
   #sendSome(): void {
     if (this.#isStopped) return
-    const burst = 1 + this.#context.random.below(this.#plan.inFlight)
+    const burst = 1 + this.#context.random.below(Math.min(this.#plan.inFlight, MAX_BURST_BATCHES))
     const state = present(this.#partitions[this.#turn % this.#partitions.length], 'a partition')
     this.#turn += 1
     for (let sent = 0; sent < burst && this.#canSend(state); sent += 1) this.#sendBatch(state)

@@ -15,7 +15,12 @@ export const DELIVERY_TIMEOUTS = 4
 const UNLIMITED_BYTES = String(2 ** 30)
 
 export type ProducerSettings = Pick<ProducerPlan, 'requestTimeoutMs'> &
-  Partial<Pick<ProducerPlan, 'acks' | 'idempotent' | 'inFlight' | 'valueBytes' | 'compression'>>
+  Partial<
+    Pick<
+      ProducerPlan,
+      'acks' | 'idempotent' | 'inFlight' | 'valueBytes' | 'compression' | 'metadataMaxAgeMs'
+    >
+  >
 
 export interface BatchRecord {
   readonly value: string
@@ -49,7 +54,13 @@ export class RecordingProducer {
 
   constructor(context: IncarnationContext, topics: readonly string[], settings: ProducerSettings) {
     const { process, ports, bootstrap } = context
-    const { requestTimeoutMs, acks = -1, inFlight = 5, compression = 'none' } = settings
+    const {
+      requestTimeoutMs,
+      metadataMaxAgeMs,
+      acks = -1,
+      inFlight = 5,
+      compression = 'none',
+    } = settings
     this.#context = context
     this.#acks = acks
     this.#valueBytes = settings.valueBytes ?? 0
@@ -58,7 +69,7 @@ export class RecordingProducer {
     const options = { clientId: process, ports, bootstrap, requestTimeoutMs, topics }
     const deliveryTimeoutMs = String(DELIVERY_TIMEOUTS * requestTimeoutMs)
     const properties = {
-      ...clientProperties(options),
+      ...clientProperties({ ...options, metadataMaxAgeMs }),
       ...(!this.isIdempotent && { 'enable.idempotence': 'false', acks: `${acks}`, retries: '0' }),
       'max.in.flight.requests.per.connection': String(inFlight),
       'compression.type': compression,

@@ -216,6 +216,11 @@ describe('a plan', () => {
       'unknown topic "t"',
     ],
     [
+      'an idempotent producer with six requests in flight',
+      (plan) => ({ ...plan, workload: [{ ...plan.workload[0], idempotent: true, inFlight: 6 }] }),
+      'plan.workload[0].inFlight: expected at most 5 for an idempotent producer, found 6',
+    ],
+    [
       'two clients of one name',
       (plan) => ({ ...plan, workload: [plan.workload[0], plan.workload[0]] }),
       'duplicate name "producer"',
